@@ -133,7 +133,7 @@ export class ControlFile {
     return this.#buffer.compareAndSetInt32(REQUEST_GENERATION_OFFSET, from, to);
   }
 
-  /** Writes the response to a request. @throws AeronError INVALID_ARGUMENT if it is too long. */
+  /** Writes a request. @throws AeronError INVALID_ARGUMENT if it is too long. */
   putRequest(text: string): void {
     this.#put(REQUEST_LENGTH_OFFSET, REQUEST_OFFSET, MAX_REQUEST_LENGTH, text);
   }
@@ -143,7 +143,7 @@ export class ControlFile {
     return this.#get(REQUEST_LENGTH_OFFSET, REQUEST_OFFSET, MAX_REQUEST_LENGTH);
   }
 
-  /** Writes the response to a request. @throws AeronError INVALID_ARGUMENT if it is too long. */
+  /** Writes a request. @throws AeronError INVALID_ARGUMENT if it is too long. */
   putResponse(text: string, generation: number): void {
     this.#put(RESPONSE_LENGTH_OFFSET, RESPONSE_OFFSET, MAX_RESPONSE_LENGTH, text);
     this.#buffer.putInt32Release(RESPONSE_GENERATION_OFFSET, generation);

@@ -34,7 +34,7 @@ export interface ControlResponse {
   readonly output: string;
 }
 
-/** Parses a JSON control response. @throws AeronError INVALID_ARGUMENT naming the invalid field. */
+/** Parses a JSON control request. @throws AeronError INVALID_ARGUMENT naming the invalid field. */
 export function parseRequest(text: string): ControlRequest {
   const fields = parseObject(text);
   const action = CONTROL_ACTIONS.find((each) => each === fields['action']);
@@ -44,7 +44,7 @@ export function parseRequest(text: string): ControlRequest {
   return { action, component: requireString(fields, 'component'), events: requireString(fields, 'events') };
 }
 
-/** Parses a JSON control response. @throws AeronError INVALID_ARGUMENT naming the invalid field. */
+/** Parses a JSON control request. @throws AeronError INVALID_ARGUMENT naming the invalid field. */
 export function parseResponse(text: string): ControlResponse {
   const fields = parseObject(text);
   const { components, problem } = fields;

@@ -33,8 +33,8 @@ export function install(sources: AgentSources, { platform, warn, readerModule, l
   const thread = platform.threads.spawn('event-log-reader', readerModule, data);
   thread.onError((error) => warn(`event reader failed: ${error.message}`));
   const log = new EventLog(memory, { platform, thread, warn });
-  // Let the process exit even while the reader thread runs. Adding a listener undoes `unref`, so this call must come
-  // after the listeners are added.
+  // Let the process exit even while the reader thread runs. Adding a listener undoes `setKeepAlive(false)`, so this
+  // call must come after the listeners are added.
   thread.setKeepAlive(false);
   return log;
 }

@@ -34,7 +34,7 @@ export function cncFilePath(aeronDirectory: string): string {
   return `${aeronDirectory}/cnc.dat`;
 }
 
-/** Java Aeron's default term lengths need a file system of at least this many bytes. */
+/** The minimum size in bytes of a file system on which Java Aeron's default term lengths are used. */
 const DEFAULT_TERMS_MIN_BYTES = 2 ** 30;
 /**
  * On a small file system, the term length is the total space divided by this number. About 16 logs then fit beside the

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The command-and-control file (CnC file), mapped and divided into its sections. The driver creates it, clients and
- * tools map it. All lengths in it are validated before they are used.
+ * tools map it. All lengths in the file are validated before they are used.
  *
  *     +----------+----------------+-----------------+-------------------+-----------------+-----------+- - - -+
  *     | metadata | to-driver ring | to-clients      | counters metadata | counters values | error log | pad   |
@@ -206,7 +206,7 @@ export function readCncCreator(
   }
 }
 
-/** Returns the length of a file, or undefined if it does not exist. A driver may delete it at any moment. */
+/** Returns the length of a file, or undefined if it does not exist. A driver may delete the file at any moment. */
 export function existingLength(files: Files, path: string): number | undefined {
   try {
     return files.kind(path) === 'none' ? undefined : files.length(path);

@@ -145,7 +145,7 @@ export function writeCncMetadata(buffer: AtomicBuffer, metadata: CncMetadata): v
 
 /**
  * Reads and validates the metadata. The caller must also compare `cncSections(metadata).minFileLength` with the length
- * of the file, because the driver may not have extended it yet.
+ * of the file, because the driver may not have extended the file yet.
  *
  * @throws AeronError CNC_CORRUPT when a length or an alignment is invalid.
  */

@@ -60,9 +60,10 @@ export async function isDriverActive(
 }
 
 /**
- * Maps the CnC file of a directory. Waits while a driver is still creating it.
+ * Maps the CnC file of a directory. Waits while a driver is still creating the file.
  *
- * @returns the file, which the caller closes; undefined when there is none, or its driver exited before it was ready.
+ * @returns the file, which the caller closes; undefined when there is no file, or the driver exited before the file was
+ * ready.
  * @throws AeronError as `isDriverActive`.
  */
 export async function mapExistingCncFile(
@@ -94,7 +95,8 @@ export async function mapExistingCncFile(
       pendingStart = { startTimestampMs, deadlineNs: platform.clock.nanoTime() + driverTimeoutMs * NS_PER_MS };
     }
     const isOverdue = platform.clock.nanoTime() > pendingStart.deadlineNs;
-    // After the timeout, a creator process in an unknown state counts as exited, like a driver with a stale heartbeat.
+    // If the timeout has expired and the state of the file's creator is unknown, assume that the creator has exited, as
+    // for a driver with a stale heartbeat.
     if (state === 'ended' || (state === 'unknown' && isOverdue)) {
       return undefined;
     }
@@ -110,9 +112,9 @@ export async function mapExistingCncFile(
 }
 
 /**
- * Finds the process that created a CnC file which is not ready yet, and reports whether it is alive. If the file names
- * our own process id, the state is unknown. Containers reuse process ids, so the creator may be an earlier process with
- * the same id.
+ * Finds the process that created a CnC file which is not ready yet, and reports whether that process is alive. If the
+ * file names our own process id, the state is unknown. Containers reuse process ids, so the creator may be an earlier
+ * process with the same id.
  */
 function findCreator(
   { files, host, mapper }: DriverActivityPlatform,
@@ -138,7 +140,7 @@ function findCreator(
   return { pid, startTimestampMs, state: isSamePidNamespace && host.isProcessAlive(pid) ? 'alive' : 'unknown' };
 }
 
-/** Age of a driver's heartbeat. Infinity before the first one and after the driver has shut down. */
+/** Age of a driver's heartbeat. Infinity before the first heartbeat and after the driver has shut down. */
 export function heartbeatAgeMs(heartbeatTimestampMs: number, nowMs: number): number {
   return heartbeatTimestampMs <= 0 ? Number.POSITIVE_INFINITY : Math.max(0, nowMs - heartbeatTimestampMs);
 }
@@ -167,8 +169,8 @@ export function isDriverRunning(
 }
 
 /**
- * Asks the driver in a directory to shut down. Its termination validator decides whether it does. The driver sends no
- * response.
+ * Asks the driver in a directory to shut down. The driver's termination validator accepts or rejects the request. The
+ * driver sends no response.
  *
  * @param token passed to the validator.
  * @returns false when there is no CnC file, or the driver's command buffer is full.

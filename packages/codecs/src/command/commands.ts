@@ -99,8 +99,8 @@ export interface DriverVersions {
 }
 
 /**
- * The Aeron release that gave REJECT_IMAGE and REMOVE_DESTINATION_BY_ID their current ids. Drivers only started to
- * publish a control protocol version later, so the release must be checked too.
+ * The Aeron release that gave REJECT_IMAGE and REMOVE_DESTINATION_BY_ID their current ids. Drivers of that release did
+ * not publish a control protocol version yet, so the release number must be checked too.
  */
 const COMMANDS_RENUMBERED: number = composeVersion(1, 47, 0);
 

@@ -3,8 +3,8 @@
  * Encodes an event in CBOR, like Java Aeron since 1.53: an array of time, type id, name, a map of the fields with
  * indefinite length, and a flag for missing fields. Numbers have their shortest form.
  *
- * The length of a record is limited. A field that does not fit is truncated if its table row allows it. Otherwise it
- * and all later fields are omitted. The writer never throws because of a value.
+ * The length of a record is limited. A field that does not fit is truncated if its table row allows it. Otherwise that
+ * field and all later fields are omitted. The writer never throws because of a value.
  *
  * @source aeron-client/CborEncode
  */

@@ -16,7 +16,7 @@ export interface CompiledField {
 
 /**
  * A part of an event record in the format of Java Aeron up to 1.52. Such records are never written, but the legacy text
- * format shows their length, which is computed from these parts.
+ * format shows the length that the record would have, computed from these parts.
  */
 export type ClassicPart =
   | { readonly form: 'value'; readonly field: string; readonly kind: FieldKind }

@@ -46,8 +46,8 @@ const DIRECTORY_PATH_OFFSET = 16;
 /** Maximum length of a directory path in bytes. */
 const MAX_EVENT_DIRECTORY_LENGTH = DIRECTORY_LENGTH - DIRECTORY_PATH_OFFSET;
 /**
- * The maximum number of driver directories that one process can register. An additional driver still logs events, but
- * does not receive requests to switch events on or off.
+ * The maximum number of driver directories that one process can register. A driver beyond that limit still logs events,
+ * but does not receive requests to switch events on or off.
  */
 const MAX_EVENT_DIRECTORIES = 16;
 const RING_OFFSET = DIRECTORIES_OFFSET + MAX_EVENT_DIRECTORIES * DIRECTORY_LENGTH;
@@ -209,12 +209,15 @@ export class EventMemory {
     Atomics.notify(this.#words.int32, WAKE_OFFSET >> 2);
   }
 
-  /** Incremented by `wake`. The reader reads it before it checks for work, and passes it to `waitForWake`. */
+  /**
+   * A count that `wake` increments. The reader reads the count before checking for work, and passes it to
+   * `waitForWake`.
+   */
   get wakeCount(): number {
     return this.#words.getInt32Volatile(WAKE_OFFSET);
   }
 
-  /** Blocks the calling thread until the count has changed or the timeout expires. */
+  /** Blocks the calling thread until `wakeCount` has changed or the timeout expires. */
   waitForWake(wakeCount: number, timeoutMs: number): void {
     Atomics.wait(this.#words.int32, WAKE_OFFSET >> 2, wakeCount, timeoutMs);
   }
@@ -230,7 +233,7 @@ export class EventMemory {
   }
 
   /**
-   * Makes the reader write the remaining records and stop. Blocks until it has stopped.
+   * Makes the reader write the remaining records and stop. Blocks until the reader has stopped.
    *
    * @returns false after the timeout.
    */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Logs the events of a component. Each thread has its own event source. Check `isOn` before logging, so that a disabled
- * event costs nothing. An enabled event is encoded and copied into the ring buffer. If that is full, the event is
- * dropped and counted. Logging never waits, and by default it never throws.
+ * event costs nothing. An enabled event is encoded and copied into the ring buffer. If the ring buffer is full, the
+ * event is dropped and counted. Logging never waits, and by default it never throws.
  *
  *     if (events.isOn.NAK_SENT) {
  *       events.log('NAK_SENT', { … });
@@ -52,8 +52,8 @@ export class EventSource<R extends EventRows> {
     this.#table = table;
     this.#memory = memory;
     this.#clock = clock;
-    // Create the object in one step. Adding computed properties one by one would put it into V8's dictionary mode,
-    // which is ten times slower to read.
+    // Create the object in one step. Adding computed properties one by one would put the object into V8's dictionary
+    // mode, which is ten times slower to read.
     this.#enabledByName = Object.fromEntries(Object.keys(table.rows).map((name) => [name, false]));
     this.isOn = this.#enabledByName as EventFlags<R>;
     this.refresh();

@@ -82,7 +82,10 @@ export interface EventTable<R extends EventRows = EventRows> {
   readonly context: string;
   /** High half of the type id of its records. */
   readonly typeCode: number;
-  /** Property that enables events, such as `aeron.event.log`. With the suffix `.disable` it disables them. */
+  /**
+   * Property that enables events, such as `aeron.event.log`. The same property with the suffix `.disable` disables
+   * events.
+   */
   readonly property: string;
   readonly rows: R;
   /** Named groups of events that the setting accepts in addition to `all`. */

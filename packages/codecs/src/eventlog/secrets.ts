@@ -80,7 +80,7 @@ export function redactFrameSecrets(buffer: AtomicBuffer, offset: number, length:
     const type = buffer.getUint16(at + FRAME_HEADER_TYPE_OFFSET);
     const frameLength = buffer.getInt32(at);
     if (type !== FrameType.DATA) {
-      return; // padding has no payload, and a control frame is the only one in its datagram
+      return; // no secrets follow: padding has no payload, and a control frame is alone in its datagram
     }
     const payloadAt = at + DATA_HEADER_BLOCK_LENGTH;
     const isWhole = frameLength > DATA_HEADER_BLOCK_LENGTH && frameLength <= end - at;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The formats of the key file and the peers file. Pure functions. No message quotes a file's content, because it could
- * be a private key.
+ * The formats of the key file and the peers file. Pure functions. No message quotes a file's content, because the
+ * content could be a private key.
  *
  *     key file      aeron-private-key:<base64> [cluster=<name>]
  *     peers file    <member|replica|client> <base64 of the public key> <name> [cluster=<name>] [<address> …]  # comment

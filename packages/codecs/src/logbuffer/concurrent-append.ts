@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Appends to a log with several writers in any number of threads and processes. A writer claims space by one atomic
- * addition to the low word of the active term's tail. It then owns those bytes until it commits them.
+ * addition to the low word of the active term's tail. The writer then owns those bytes until it commits them.
  *
  * Why the low word is enough: the high word, the term id, changes only when the partition is reused three terms later.
- * That can't happen while a claim in the term is not committed, because subscribers stop there and the publisher limit
- * stops half a term later. So a writer reads the right term id after its addition. Only a writer that found the term
- * full may read the id of a later term. It has claimed nothing then and must not rotate the log.
+ * That can't happen while a claim in the term is not committed, because subscribers stop at that claim and the
+ * publisher limit stops half a term later. So a writer reads the right term id after its addition. Only a writer that
+ * found the term full may read the id of a later term. Such a writer has claimed nothing and must not rotate the log.
  *
  * ```
  *   seekTail ────► caller checks the limit  ───► append… ──► position
@@ -70,7 +70,8 @@ export function tailPosition(log: PublicationLog): number {
  * Claims `alignedLength` bytes in the term that `seekTail` found. On success, the fields `termId`, `frameOffset` and
  * `endOffset` of `log` describe the claim.
  *
- * @returns APPENDED. If the term is full: ADMIN_ACTION or MAX_POSITION_EXCEEDED, after padding it and rotating the log.
+ * @returns APPENDED. If the term is full: ADMIN_ACTION or MAX_POSITION_EXCEEDED, after padding the term and rotating
+ * the log.
  */
 export function tryClaimTail(log: PublicationLog, alignedLength: number): number {
   const words = log.metadata.int32;
@@ -158,7 +159,7 @@ export function tryAppendParts(
 
 /**
  * Claims one frame for a payload of `length` bytes. Before this call, the caller must check the length with
- * `checkPayloadLength`. After it, the caller writes the payload at `frameOffset` of `termBuffer`, and commits by
+ * `checkPayloadLength`. Afterwards, the caller writes the payload at `frameOffset` of `termBuffer`, and commits by
  * storing the frame length with release ordering.
  *
  * @returns APPENDED, or a negative result.

@@ -4,7 +4,7 @@
  * `termBeginPosition`), and publishes the tail for observers.
  *
  * On success each function returns the stream position after the appended data, or APPENDED if its name starts with
- * `try`. When the term is full, it pads the rest of the term, rotates the log, and returns ADMIN_ACTION or
+ * `try`. When the term is full, the function pads the rest of the term, rotates the log, and returns ADMIN_ACTION or
  * MAX_POSITION_EXCEEDED.
  *
  * @hot
@@ -65,9 +65,9 @@ export function exclusivePosition(log: PublicationLog): number {
  * The tail is published before the bytes are written, so that the driver can repair the log if the writer dies. Storing
  * the low word is enough, because the high word is constant within a term.
  *
- * The store is a plain one, which saves a quarter of the time of a small message. That is safe because readers check
- * frame lengths, and the release store that commits the frame also publishes the tail. An observer that reads only the
- * tail may see it a moment later.
+ * The tail is written with a plain store, which saves a quarter of the time to append a small message. That is safe
+ * because readers check frame lengths, and the release store that commits the frame also publishes the tail. An
+ * observer that reads only the tail may see the new tail a moment later.
  */
 function claimTailExclusive(log: PublicationLog, alignedLength: number): number {
   const termOffset = log.termOffset;
@@ -176,8 +176,8 @@ export function appendPaddingExclusive(log: PublicationLog, length: number): num
 }
 
 /**
- * Moves on to the next term if the current term is exactly full. Call it before appending a block, which does not
- * change terms automatically.
+ * Moves on to the next term if the current term is exactly full. Call this function before appending a block, because
+ * appending a block never rotates the log.
  */
 export function prepareBlockExclusive(log: PublicationLog): void {
   if (log.termOffset >= log.termLength && log.termBeginPosition + log.termLength < log.maxPossiblePosition) {
@@ -206,8 +206,8 @@ export function appendBlockExclusive(
 
 /**
  * Makes a block of complete frames visible to readers. The caller has called `prepareBlockExclusive`, and has then
- * written the block at the tail, except for the length of the first frame. This function stores that length, so readers
- * see nothing of the block before all of it is there.
+ * written the block at the tail, except for the length of the first frame. This function stores that length, so the
+ * whole block becomes visible to readers at once.
  *
  * @param length the length of the block in bytes; must not exceed what is left of the term.
  */

@@ -45,8 +45,8 @@ export function computeMaxMessageLength(termLength: number): number {
 }
 
 /**
- * How far behind its position a sender still resends data, in bytes. It is the largest receiver window, plus the
- * padding that may extend beyond that window.
+ * The maximum distance behind the sender position from which data can be resent, in bytes. It is the largest receiver
+ * window, plus the padding that may extend beyond that window.
  */
 export function resendWindowLength(termLength: number): number {
   return (termLength >> 1) + computeMaxMessageLength(termLength);

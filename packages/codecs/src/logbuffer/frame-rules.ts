@@ -102,8 +102,8 @@ function isTermOffsetValid(termOffset: number, termLength: number): boolean {
 const UNSUPPORTED_LENGTH = 0x7fffffff;
 
 /**
- * Whether the first frame of a datagram may be read. Call it before reading any field. It must not allocate. Invalid
- * datagrams are dropped and counted.
+ * Whether the first frame of a datagram may be read. Call this function before reading any field. The function must not
+ * allocate. Invalid datagrams are dropped and counted.
  *
  * @param length of the datagram in bytes.
  * @source aeron-driver/UdpChannelTransport

@@ -7,9 +7,9 @@
  * 2. the rest of the header, the payload, the flags, the reserved value
  * 3. first word: the length, with release ordering; from now on readers see the frame
  *
- * Step 1 is for the driver: if the process dies in step 2, the driver finds the length of the claim seconds later.
- * Readers treat zero and negative lengths alike, so this store needs no memory ordering. The reserved value stays 0, as
- * it is in a cleaned term, unless the application supplies a value.
+ * Step 1 is for the driver: if the process dies in step 2, the driver uses that length seconds later to pad the
+ * abandoned claim. Readers treat zero and negative lengths alike, so this store needs no memory ordering. The reserved
+ * value stays 0, as it is in a cleaned term, unless the application supplies a value.
  *
  * @hot
  */
@@ -149,7 +149,7 @@ export function writeParts(
 
 /**
  * Asks the application's supplier for the reserved value of the current frame. If the supplier throws, the rest of the
- * claim becomes padding, so that no subscriber waits for it, and the caller of the offer gets the error.
+ * claim becomes padding, so that no subscriber waits for the claim forever, and the caller of the offer gets the error.
  */
 function supplyReservedValue(
   termBuffer: AtomicBuffer,
@@ -172,8 +172,8 @@ function supplyReservedValue(
 }
 
 // Writes the fragments of a large message in groups. The first frame of a group is committed last, so that subscribers
-// do not read cache lines that are still being written. Until then, the negative length of that frame covers the whole
-// rest of the claim. So if the process dies, the driver pads all of that rest.
+// do not read cache lines that are still being written. Until then, the negative length of that frame covers the
+// remainder of the claim. So if the process dies, the driver pads the entire remainder.
 
 /**
  * The payload bytes in one group of fragments. Writing a group takes about 10 µs. Subscribers read one group while the

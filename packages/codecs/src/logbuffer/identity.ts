@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The identity of a stream's publisher. The driver determines it when it creates the log, and stores it in a part of
- * the log's metadata that Java Aeron does not use. See docs/internals/transport.md#keys-and-identities.
+ * The identity of a stream's publisher. The driver determines the identity when creating the log, and stores it in a
+ * part of the log's metadata that Java Aeron does not use. See docs/internals/transport.md#keys-and-identities.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { LOG_METADATA_IDENTITY_LENGTH_OFFSET, LOG_METADATA_IDENTITY_OFFSET } from './generated/log-metadata.ts';
@@ -18,8 +18,10 @@ export type KeyRole = (typeof KEY_ROLES)[number];
 /**
  * The identity of a stream's publisher. Equal strings mean the same party, so an identity can be the key of a map.
  *
- * - `member:node0`, `replica:backup`, `client:shop`: the role and the name of its security key in the peers file.
- * - `address:10.0.0.7`: its IP address, on a channel without security keys. An attacker on the network can spoof it.
+ * - `member:node0`, `replica:backup`, `client:shop`: the role and the name of the publisher's security key in the peers
+ *   file.
+ * - `address:10.0.0.7`: the publisher's IP address, on a channel without security keys. An attacker on the network can
+ *   spoof the address.
  * - `local:17`: the id of a client of the same driver, for IPC and spies.
  */
 export type Identity = `${KeyRole | 'address' | 'local'}:${string}`;

@@ -48,9 +48,12 @@ export class LogBuffers {
   readonly pageSize: number;
   readonly mtuLength: number;
   readonly initialTermId: number;
-  /** The number of objects that use this log. The owner of this object maintains it. @internal */
+  /** The number of objects that use this log. The owner of this object maintains the count. @internal */
   referenceCount = 0;
-  /** The time at which the log may be unmapped, in ns of the monotonic clock. Its owner maintains it. @internal */
+  /**
+   * The time at which the log may be unmapped, in ns of the monotonic clock. The log's owner sets this
+   * deadline. @internal
+   */
   lingerDeadlineNs: number = Number.MAX_SAFE_INTEGER;
 
   readonly #file: MappedFile;
@@ -157,7 +160,7 @@ function preTouchPages(buffer: AtomicBuffer, filePageSize: number, isReadOnly: b
     if (isReadOnly) {
       Atomics.load(buffer.int32, offset >> 2); // the compiler could remove a plain load whose result is not used
     } else {
-      buffer.compareAndSetInt32(offset, 0, 0); // writes 0 only over 0, so concurrent writers are safe
+      buffer.compareAndSetInt32(offset, 0, 0); // stores 0 only if the value is already 0, so concurrent writers are safe
     }
   }
 }
@@ -205,7 +208,7 @@ function checkActiveTerm(path: string, metadata: AtomicBuffer): void {
   const termId = tailTermId(metadata, indexByTermCount(termCount));
   const expected = (initialTermId(metadata) + termCount) | 0;
   // The term id may differ from the expected one by a multiple of three, because another client may be rotating the log
-  // at this moment.
+  // at this moment, and a partition is reused every three terms.
   if (((termId - expected) | 0) % PARTITION_COUNT !== 0) {
     throw corruptLogError(
       path,

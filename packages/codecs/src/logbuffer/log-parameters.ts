@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The constant part of a log's metadata. The driver writes it once, before it announces the log.
- */
+/** The constant part of a log's metadata. The driver writes this part once, before announcing the log to clients. */
 import { type AtomicBuffer, INT64_MAX_AS_NUMBER } from '@aeron/core/internal';
 import {
   DATA_HEADER_FLAGS_OFFSET,
@@ -80,7 +78,7 @@ const BOOLEAN_FIELDS = [
 
 /**
  * Initialises the metadata of a new, zeroed log. The end-of-stream position is written last, with release ordering:
- * when it is not 0, all other fields are valid.
+ * once that position is not 0, all other fields are valid.
  */
 export function initialiseLog(metadata: AtomicBuffer, parameters: LogParameters): void {
   for (const [field, offset] of INT32_FIELDS) {
@@ -139,7 +137,7 @@ function putDefaultFrameHeader(metadata: AtomicBuffer, parameters: LogParameters
   metadata.putInt32(header + DATA_HEADER_TERM_ID_OFFSET, parameters.initialTermId);
 }
 
-/** Copies the log's default frame header to `offset` of a term. For padding frames of the driver. */
+/** Copies the log's default frame header to `offset` of a term. The driver uses this for padding frames. */
 export function applyDefaultHeader(metadata: AtomicBuffer, termBuffer: AtomicBuffer, offset: number): void {
   termBuffer.putBytes(offset, metadata, offsets.LOG_METADATA_DEFAULT_FRAME_HEADER_OFFSET, DATA_HEADER_LENGTH);
 }

@@ -14,7 +14,8 @@ import {
 /**
  * The kinds of wait queues, by what they signal. `data`: there are new frames, or the stream has ended. `window`: the
  * publisher limit or the connection status has changed. `consumed`: a subscriber has advanced by a step (see
- * `consumedStepLength`), or a publisher has reached its limit. `Publication.offer` relies on `data` being the first.
+ * `consumedStepLength`), or a publisher has reached its limit. `Publication.offer` relies on `data` being the first
+ * entry.
  */
 const KINDS = ['data', 'window', 'consumed'] as const;
 
@@ -33,8 +34,8 @@ export function logWaitQueue(
 }
 
 /**
- * Returns the step, in bytes, at which a subscriber signals `consumed`: a power of two that is at most 1/8 of the
- * window. The driver would not advance the window for a smaller step.
+ * Returns how many bytes a subscriber consumes between two `consumed` signals: a power of two that is at most 1/8 of
+ * the window. The driver would not advance the window for a smaller step.
  */
 export function consumedStepLength(metadata: AtomicBuffer): number {
   const windowLength =

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A batch of messages that have the same length and are contiguous in one buffer. It is stored in the log like any
- * other batch. Types and ranges are checked once, not per message.
+ * A batch of messages that have the same length and are contiguous in one buffer. Such a batch is stored in the log
+ * like any other batch. Types and ranges are checked once, not per message.
  *
  * @hot
  */
@@ -123,9 +123,9 @@ function writePacked(
 // batch becomes visible at that moment. If the process dies before that, no reader sees any part of the batch: the
 // first frame holds the negative length of the whole batch, so the driver replaces the batch by padding.
 //
-// A batch is only appended to a term with an open window (see window.ts). Otherwise these functions return
-// USE_SLOW_PATH before anything has changed, and the caller offers the first message alone. A batch ends before an
-// element that is not a valid `BatchMessage`.
+// A batch is only appended to a term whose flow-control window is cached (see window.ts). Otherwise these functions
+// return USE_SLOW_PATH before anything has changed, and the caller offers the first message alone. A batch ends before
+// an element that is not a valid `BatchMessage`.
 //
 // The loops keep what they need in local variables, and check the type of a buffer only when the buffer changes.
 
@@ -170,8 +170,8 @@ export function tryAppendBatch(log: PublicationLog, messages: readonly unknown[]
 }
 
 /**
- * Like `tryAppendBatch`, for a log with a single writer. The driver does not unblock such a log, so the tail moves only
- * when all frames are written.
+ * Like `tryAppendBatch`, for a log with a single writer. The driver can't unblock such a log after a crash, so the tail
+ * is advanced only after all frames are written.
  *
  * @returns the number of appended messages, or USE_SLOW_PATH.
  */
@@ -186,7 +186,7 @@ export function tryAppendBatchExclusive(log: PublicationLog, messages: readonly 
     count = writeBatch(log, messages as readonly BatchMessage[], from, termId, startOffset, startOffset + length);
   } finally {
     if (count === 0) {
-      // Writing failed. Erase the frames, or readers would find them after the next message.
+      // Writing failed. Erase the frames, or readers would take them for valid frames that follow the next message.
       termBuffer.setMemory(startOffset, length, 0);
     }
   }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The state that is needed to append to a log. Each publication object has its own. The functions in
- * concurrent-append.ts, exclusive-append.ts and frame-writer.ts work on it. They pass additional results to each other
- * in its scratch fields.
+ * concurrent-append.ts, exclusive-append.ts and frame-writer.ts operate on this state. They pass additional results to
+ * each other in the state's scratch fields.
  *
  * @hot
  */
@@ -125,8 +125,8 @@ export function positionAfterClaim(log: PublicationLog): number {
 }
 
 /**
- * Restores `endTermId` and `endOffset` of the last claim. Call it after a reserved value supplier has run, because the
- * supplier may have changed them by appending to the same log.
+ * Restores `endTermId` and `endOffset` of the last claim. Call this function after a reserved value supplier has run,
+ * because the supplier may have changed those fields by appending to the same log.
  *
  * @returns APPENDED.
  */

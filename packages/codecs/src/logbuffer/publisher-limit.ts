@@ -2,7 +2,7 @@
 /**
  * Decides whether a publisher may write: a message must start below the publisher limit, and end within the memory that
  * the driver has reserved. A publisher that is back pressured wakes the driver's conductor, which may have to reserve
- * more. Nothing else would tell the conductor the position of an IPC publisher.
+ * more. Without that wake-up, the conductor would not learn how far an IPC publisher has advanced.
  *
  * @hot
  */
@@ -12,7 +12,7 @@ import { SharedReservation } from './shared-reservation.ts';
 
 export class PublisherLimit {
   /**
-   * The publisher limit, which the caller stores in element 0. `position` holds the publisher's position likewise.
+   * The publisher limit, which the caller stores in element 0. Element 0 of `position` holds the publisher's position.
    * Typed arrays avoid the heap allocation of passing a large number to a call.
    */
   readonly value = new Float64Array(1);
@@ -29,10 +29,11 @@ export class PublisherLimit {
   }
 
   /**
-   * Whether a message may be appended now. One frame always fits, because the driver reserves that much beyond the
-   * limit.
+   * Whether a message may be appended now. One frame always fits, because the driver reserves one frame's worth of
+   * memory beyond the limit.
    *
-   * @param maxLength the maximum message length. A longer message is admitted, because the append rejects it anyway.
+   * @param maxLength the maximum message length. A longer message is admitted, because the append rejects such a
+   * message anyway.
    */
   admits(length: number, maxLength: number): boolean {
     if ((this.position[0] as number) >= (this.value[0] as number)) {

@@ -32,8 +32,8 @@ export class Receipts {
   }
 
   /**
-   * Whether closing waits until the stream is delivered. The client writes this flag. The driver's sender clears it
-   * when it can no longer respond.
+   * Whether closing waits until the stream is delivered. The client writes this flag. The driver's sender clears the
+   * flag when the sender can no longer respond to receipt requests.
    */
   get isDeliveredAtClose(): boolean {
     return this.#metadata.getInt32Volatile(LOG_METADATA_IS_DELIVERED_AT_CLOSE_OFFSET) === 1;
@@ -67,13 +67,13 @@ export class Receipts {
       : 'pending';
   }
 
-  /** Enables receipts. The driver's sender calls it when it gets the log. */
+  /** Enables receipts. The driver's sender calls this method when it takes over the log. */
   open(position: number): void {
     this.acknowledge(position, true);
     this.#metadata.putInt32Release(LOG_METADATA_HAS_RECEIPTS_OFFSET, 1);
   }
 
-  /** Reports that the stream is delivered, or abandoned, up to a position. The driver's sender calls it. */
+  /** Reports that the stream is delivered, or abandoned, up to a position. The driver's sender calls this method. */
   acknowledge(position: number, isDelivered: boolean): void {
     const offset = isDelivered ? LOG_METADATA_ACKED_POSITION_OFFSET : LOG_METADATA_ABANDONED_POSITION_OFFSET;
     this.#metadata.putInt64Release(offset, position);

@@ -49,7 +49,7 @@ export class SharedReservation {
 
   /**
    * Requests `length` bytes of memory, unless another request is pending. The driver signals the log's `window` wait
-   * queue when it completes a request.
+   * queue after completing a request.
    *
    * @returns whether the caller must signal the log's `consumed` wait queue, which wakes the driver.
    */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The fast path for messages: one frame without a reserved value, appended to a term with an open window (see
- * window.ts). Nearly all messages of a busy publication are like this. For all others, and for invalid arguments, these
- * functions return USE_SLOW_PATH before anything has changed, and the caller uses the slow path.
+ * The fast path for messages: one frame without a reserved value, appended to a term whose flow-control window is
+ * cached (see window.ts). Nearly all messages of a busy publication are like this. For all others, and for invalid
+ * arguments, these functions return USE_SLOW_PATH before anything has changed, and the caller uses the slow path.
  *
  * Each function is straight-line code that the compiler can inline. The stores are the same as in the slow path, in the
  * same order: see frame-writer.ts and concurrent-append.ts.
@@ -34,7 +34,7 @@ export function tryAppendShort(log: PublicationLog, source: AtomicBuffer, offset
   const words = log.metadataWords;
   const { tailWord, termBuffer } = log;
   const tail = words[tailWord] as number;
-  // While the tail is within the flow-control window, the term is not full, so it is still the active term.
+  // While the tail is within the flow-control window, the term is not full, and so is still the active term.
   if (
     !fitsFastPath(log, source, offset, length) ||
     tail < 0 ||
@@ -186,7 +186,7 @@ export function tryClaimShort(log: PublicationLog, length: number): number {
   const words = log.metadataWords;
   const { tailWord } = log;
   const tail = words[tailWord] as number;
-  // While the tail is within the flow-control window, the term is not full, so it is still the active term.
+  // While the tail is within the flow-control window, the term is not full, and so is still the active term.
   if (tail < 0 || tail >= log.windowOffset || words[tailWord + 1] !== log.windowTermId || !isLimitUnchanged(log)) {
     return USE_SLOW_PATH;
   }

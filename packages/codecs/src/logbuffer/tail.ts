@@ -28,8 +28,8 @@ export function tailTermId(metadata: AtomicBuffer, partitionIndex: number): numb
 }
 
 /**
- * Whether the log belongs to an image. A receiver fills such a log, and its tails stay 0. Drivers before 1.50 do not
- * store the type of a log, so the tails are checked too. The three tails of a publication start with different term
+ * Whether the log belongs to an image. A receiver fills such a log, and the log's tails stay 0. Drivers before 1.50 do
+ * not store the type of a log, so the tails are checked too. The three tails of a publication start with different term
  * ids, so they are never all 0.
  */
 export function isImageLog(metadata: AtomicBuffer): boolean {

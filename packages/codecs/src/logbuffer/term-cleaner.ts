@@ -3,8 +3,8 @@
  * Clears the part of a term that all subscribers have consumed, before the term is reused. For drivers.
  *
  * The order depends on who reads the memory at the same time. In a publication, writers reach the start of the cleared
- * range first, so its first word is cleared last. An image is scanned for gaps towards its end, so the last word is
- * cleared last.
+ * range first, so the range's first word is cleared last. In an image, the gap scan runs towards the end of the range,
+ * so the last word is cleared last.
  *
  * ```
  *   publication:  [ 2 ][ 1 ················· ]        image:  [ 1 ················· ][ 2 ]
@@ -46,7 +46,7 @@ export class TermCleaner {
    * Clears up to `dirtyLength` bytes from `position` on, in multiples of the frame alignment. It stops at the end of
    * the term.
    *
-   * @param dirtyLength may be negative or unaligned, because it comes from counters that other processes write.
+   * @param dirtyLength may be negative or unaligned, because the value comes from counters that other processes write.
    */
   clean(dirtyLength: number): void {
     const termLength = this.#termLength;

@@ -32,8 +32,8 @@ export class TermScanner {
    *
    * @param offset of the first frame to send, in bytes.
    * @param maxLength maximum number of bytes to send, at least one header.
-   * @returns the number of available bytes; 0 if no frame is committed; the first frame's length, negated, if it
-   * exceeds `maxLength`.
+   * @returns the number of available bytes; 0 if no frame is committed; the first frame's length, negated, if that
+   * frame exceeds `maxLength`.
    */
   scan(termBuffer: AtomicBuffer, offset: number, maxLength: number): number {
     const capacity = termBuffer.capacity;
@@ -91,8 +91,8 @@ export function scanTermBlock(termBuffer: AtomicBuffer, termOffset: number, limi
     if (frameLength <= 0 || frameLength > capacity - offset) {
       break;
     }
-    // `step` is updated in a branch for speed. While all frames have the same length, the CPU predicts the branch, and
-    // need not wait for the load of each length.
+    // For speed, `step` is assigned only when the frame length changes. While all frames have the same length, the CPU
+    // predicts the branch, and need not wait for the load of each length.
     if (frameLength > step || frameLength <= step - FRAME_ALIGNMENT) {
       step = alignFrame(frameLength);
     }

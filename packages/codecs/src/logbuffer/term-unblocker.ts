@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Unblocks a log after a writer died between claiming and committing. For drivers. They call this when nothing has
+ * Unblocks a log after a writer died between claiming and committing. A driver calls these functions when nothing has
  * changed for the unblock timeout, which is longer than any running writer needs.
  *
- * What the dead writer left at the blocked offset, and how it is repaired:
+ * What the dead writer left at the blocked offset, and how the log is repaired:
  *
  * ```
  *   length < 0   header started                       ──► padding of that length
@@ -88,7 +88,7 @@ function unblockClaimOnly(
   if (offset === tailOffset && !isToEnd) {
     return UnblockStatus.NO_ACTION;
   }
-  // Checked again backwards: a frame that was committed during the scan must not be overwritten.
+  // Check the range again, backwards, because a frame that was committed during the scan must not be overwritten.
   for (let checkOffset = offset - FRAME_ALIGNMENT; checkOffset >= blockedOffset; checkOffset -= FRAME_ALIGNMENT) {
     if (frameLengthVolatile(termBuffer, checkOffset) !== 0) {
       return UnblockStatus.NO_ACTION;

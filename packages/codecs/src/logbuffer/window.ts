@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The window of a publication: the active term, and the term offset up to which flow control allows messages to start.
- * The slow path opens it. As long as nothing has changed, the fast path only compares a few values.
+ * The slow path opens the window by caching these values. As long as nothing has changed, the fast path only compares a
+ * few values.
  *
- * The publisher limit is kept as the two int32 words of its counter. Comparing them is much cheaper than building a
- * 64-bit value for each message. A change of the limit, in either direction, closes the window for the next message.
+ * The publisher limit is kept as the two int32 words of its counter. Comparing the two words is much cheaper than
+ * building a 64-bit value for each message. A change of the limit, in either direction, closes the window, so the next
+ * message takes the slow path.
  *
  * @hot
  */

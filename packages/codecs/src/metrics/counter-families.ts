@@ -25,7 +25,9 @@ export interface CustomMetric {
 
 /** Counters that form one metric. */
 export interface CounterFamily {
-  /** The words of the name, such as `['sender', 'position']`, which each metrics library joins in its own way. */
+  /**
+   * The words of the name, such as `['sender', 'position']`, which each metrics library joins with its own separator.
+   */
   readonly nameParts: readonly string[];
   /** The complete metric name, used instead of the prefix and `nameParts`. */
   readonly fullName?: string;

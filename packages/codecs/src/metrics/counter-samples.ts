@@ -241,8 +241,8 @@ function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: 
       return { archive_id: String(archiveId), recording_id: String(recordingId), ...stream };
     }
     case 'cluster': {
-      // The consensus module and the services both have a problem counter. Only the label tells the module's from that
-      // of service 0.
+      // The consensus module and the services both have a problem counter. Only the label distinguishes the module's
+      // counter from the counter of service 0.
       const serviceId = /^[^=]*clusterId=\S+ serviceId=(\d+)/.exec(label)?.[1];
       const service_id = row.owner === 'service' ? String(key.getInt32(4)) : serviceId;
       const follower_id = /^[^=]* followerId=(\d+)/.exec(label)?.[1];
@@ -264,8 +264,8 @@ function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: 
 }
 
 /**
- * Parses the stream id and the channel from the label of a recording's counter, because its key does not contain them.
- * The label is `rec-pos: <recording id> <session id> <stream id> <channel> - archiveId=<id>`.
+ * Parses the stream id and the channel from the label of a recording's counter, because the counter's key contains
+ * neither. The label is `rec-pos: <recording id> <session id> <stream id> <channel> - archiveId=<id>`.
  */
 function recordedStream(label: string): CounterLabels {
   const [, streamId, channel] = /^\S+ \S+ \S+ (\S+) (\S+)/.exec(label) ?? [];

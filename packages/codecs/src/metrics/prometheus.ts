@@ -49,7 +49,7 @@ export function checkMetricsArguments(source: CountersSource, options: MetricsOp
 }
 
 interface MetricValue {
-  /** The name of the sample, if it differs from that of its metric. */
+  /** The name of the sample, if that differs from the name of the sample's metric. */
   readonly metricName?: string;
   readonly value: number;
   readonly labels: CounterLabels;
@@ -84,9 +84,9 @@ const registries = new WeakMap<PrometheusRegistry, Map<string, SharedMetric>>();
 /**
  * Adds the counters of a driver to a registry.
  *
- * @returns a function that removes them.
+ * @returns a function that removes the counters.
  * @throws AeronError INVALID_ARGUMENT when another driver in the registry has the same labels; the registry's error
- * when it already has other metrics with these names.
+ * when the registry already has other metrics with these names.
  */
 export function registerPrometheusMetrics(
   registry: PrometheusRegistry,

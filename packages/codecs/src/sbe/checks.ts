@@ -161,7 +161,7 @@ export function checkBytes(owner: string, field: string, value: Uint8Array, maxL
 }
 
 /**
- * Accepts text that the encoding can hold in `maxLength` bytes, or the bytes themselves.
+ * Accepts a string that takes at most `maxLength` bytes in the encoding, or bytes that are already encoded.
  *
  * @returns the bytes. Text with one byte for each character is returned as it is, which allocates nothing.
  */
@@ -194,7 +194,7 @@ function hasCodesUpTo(text: string, maxCode: number): boolean {
   return true;
 }
 
-/** Rejects a field, an enumeration value or a flag that does not exist in the wrapped message's version. */
+/** Throws if a field, an enumeration value or a flag does not exist in the schema version of the wrapped message. */
 export function checkVersion(owner: string, field: string, actingVersion: number, sinceVersion: number): void {
   if (actingVersion < sinceVersion) {
     const versions = `version=${actingVersion} sinceVersion=${sinceVersion}`;
@@ -219,7 +219,10 @@ export function checkAbsent(
   }
 }
 
-/** Whether a set has the flag with this mask. A value that is not an integer has no flags, and fails its own check. */
+/**
+ * Whether an SBE bit set has the flag with this mask. A value that is not an integer has no flags, and is rejected by a
+ * separate check.
+ */
 export function hasFlag(flags: number | bigint, mask: bigint): boolean {
   return (typeof flags === 'bigint' || Number.isInteger(flags)) && (BigInt(flags) & mask) !== 0n;
 }

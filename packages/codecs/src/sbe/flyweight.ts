@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Everything that generated SBE messages share. A message object is a view of a range in a buffer, and holds no data
- * itself. To move it to the next message, wrap it again.
+ * itself. To view the next message, call `wrap` again.
  */
 import type { AtomicBuffer } from '@aeron/core/internal-portable';
 import { toHex } from '../base/flyweight.ts';
@@ -45,13 +45,14 @@ export interface SbeFlyweight {
    */
   validate(length: number): string | undefined;
   /**
-   * The length of the message in bytes, counted from where it was wrapped. So it includes the header, if there is one.
+   * The length of the message in bytes, counted from the offset passed to `wrap`. So the length includes the header, if
+   * there is one.
    */
   readonly encodedLength: number;
   /**
    * A copy of all fields, which stays valid when the buffer is reused.
    *
-   * @throws AeronError INVALID_MESSAGE from the code of `aeron-sbe`, for a value that `encode` would reject.
+   * @throws AeronError INVALID_MESSAGE in code that `aeron-sbe` generated, for a value that `encode` would reject.
    */
   toObject(): object;
   /** Name and fields as a string, or the problem if the message is malformed. */
@@ -103,7 +104,7 @@ function formatValue(value: unknown): string {
   return String(value);
 }
 
-/** The argument of `set`: the plain object of a message, in which a number may stand for each bigint. */
+/** The argument of `set`: the plain object of a message, in which any bigint field also accepts a number. */
 export type SbeInput<Fields> = Fields extends bigint
   ? number | bigint
   : Fields extends Uint8Array

@@ -36,8 +36,8 @@ const READERS = {
  */
 const MAX_PLAIN_EXPONENT = 128;
 /**
- * A group's element count is limited to the larger of this value and the buffer's length. The message length alone is
- * no limit, because elements can be 0 bytes long.
+ * A group's element count is limited to the larger of this value and the buffer's length. The message length alone does
+ * not bound the count, because elements can be 0 bytes long.
  */
 const MAX_EMPTY_ELEMENTS = 0xffff;
 

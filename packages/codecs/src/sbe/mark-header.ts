@@ -5,8 +5,8 @@ import { formatVersion, majorVersion } from '../base/semantic-version.ts';
 import type { SbeFlyweight } from './flyweight.ts';
 
 /**
- * Wraps the start of a mark file. Java Aeron up to 1.46 writes no message header, and therefore no schema version. Its
- * block of fields has the same length as in later releases, with zeros for the missing fields.
+ * Wraps the start of a mark file. Java Aeron up to 1.46 writes no message header, and therefore no schema version. In
+ * those files, the block of fields has the same length as in later releases, with zeros for the missing fields.
  */
 export function wrapMarkHeader<F extends SbeFlyweight>(message: F, schemaId: number, buffer: AtomicBuffer): F {
   return buffer.getUint16(SCHEMA_ID_OFFSET) === schemaId
@@ -15,7 +15,8 @@ export function wrapMarkHeader<F extends SbeFlyweight>(message: F, schemaId: num
 }
 
 /**
- * Validates the header of a mark file. A later major version is rejected, because its fields may have moved.
+ * Validates the header of a mark file. A later major version is rejected, because the fields of that version may have
+ * moved.
  *
  * @returns the problem, or undefined if the header is valid.
  */

@@ -11,8 +11,8 @@ const FIRST_EXTENSION_TEMPLATE_ID = 1000;
 const knownIds = new WeakMap<SbeSchema, ReadonlySet<number>>();
 
 /**
- * Detects a message from a newer release of this project. Its template id is in this project's own range, but this
- * release does not know the id.
+ * Detects a message from a newer release of this project. The template id of such a message is in this project's own
+ * range, but this release does not know the id.
  *
  * @returns an error for such a message, and otherwise undefined.
  */

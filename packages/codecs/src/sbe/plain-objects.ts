@@ -70,8 +70,8 @@ function asRecord(owner: string, field: string, value: unknown): Readonly<Record
 }
 
 /**
- * Returns an upper bound for the encoded length of a message's groups and variable-length data. It also rejects
- * properties that the layout does not have, at any depth. `set` checks the values later.
+ * Returns an upper bound for the encoded length of a message's groups and variable-length data. This function also
+ * rejects properties that the layout does not have, at any depth. `set` checks the values later.
  */
 function measure(owner: string, field: string, path: string, layout: SbeLayout, input: unknown): number {
   const values = asRecord(owner, field, input);
@@ -116,10 +116,10 @@ function fieldNamesOf(layout: SbeLayout): ReadonlySet<string> {
 }
 
 /**
- * Points `message` at untrusted bytes, after validating them.
+ * Validates untrusted bytes, and wraps the flyweight `message` around them.
  *
- * @throws AeronError INVALID_MESSAGE if they are a different message, or are incomplete; RangeError if they are not a
- * byte array.
+ * @throws AeronError INVALID_MESSAGE if the bytes are a different message, or are incomplete; RangeError if they are
+ * not a byte array.
  */
 export function decodeMessage<F extends SbeFlyweight>(message: F, type: SbeMessageType, bytes: Uint8Array): F {
   const { name, headerLength, isLittleEndian, ids } = type;

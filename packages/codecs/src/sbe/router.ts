@@ -44,9 +44,9 @@ export type SbeHandlers<M extends SbeMessages, Context, Result> = {
 };
 
 /**
- * The same as {@link SbeHandlers}, but lets TypeScript infer `Context`, which it can't do through a mapped type. The
- * first branch exists only for that inference, and is never chosen. `Result` is not inferred, because handlers whose
- * results are unused may return different types.
+ * The same as {@link SbeHandlers}, but lets TypeScript infer `Context`, which is impossible through a mapped type. The
+ * first branch of the conditional type exists only for that inference, and is never chosen. `Result` is not inferred,
+ * because handlers whose results are unused may return different types.
  */
 export type SbeInferredHandlers<M extends SbeMessages, Context, Result> = [M] extends [never]
   ? Readonly<Record<string, ((message: never, context: Context) => unknown) | undefined>>
@@ -64,8 +64,8 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
   readonly #routes = new Map<number, Route<Context, Result>>();
 
   /**
-   * @param handlers keyed by message name. The type of the context is that of their second parameter. Declare it in
-   * each handler that has one.
+   * @param handlers keyed by message name. The type of the context is inferred from the handlers' second parameter.
+   * Annotate that parameter in each handler that has it.
    * @throws RangeError if the schema has no message for one of the names.
    */
   constructor(schema: SbeSchema<M>, handlers: SbeInferredHandlers<M, Context, Result>) {

@@ -7,15 +7,15 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import type { CounterKind, CounterUnit } from './counter-kinds.ts';
 
 /**
- * What the key of a counter holds. For `archive` and `agent` it is the archive's id, and the label of an `agent`
- * counter starts with the agent's name. For `recording` and `controlSession`, the key also identifies the recording or
- * the control session. For `none`, the key is empty.
+ * What the key of a counter holds. For `archive` and `agent` the key holds the archive's id, and the label of an
+ * `agent` counter starts with the agent's name. For `recording` and `controlSession`, the key also identifies the
+ * recording or the control session. For `none`, the key is empty.
  */
 export type ArchiveCounterKeyKind = 'archive' | 'agent' | 'recording' | 'controlSession' | 'none';
 
 export interface ArchiveCounterRow {
   readonly typeId: number;
-  /** The start of the label. If `key` is `agent`, it comes after the name of the agent. */
+  /** The start of the label. If `key` is `agent`, this text comes after the name of the agent. */
   readonly label: string;
   readonly key: ArchiveCounterKeyKind;
   readonly kind: CounterKind;
@@ -204,7 +204,8 @@ export const ARCHIVE_COUNTERS = {
 
 export type ArchiveCounterName = keyof typeof ARCHIVE_COUNTERS;
 
-// The keys of the counters of archives. Each starts with the id of the archive, except that of a recording:
+// The keys of the counters of archives. Each key starts with the id of the archive. The exception is the key of a
+// recording's counter:
 //
 //     recordingId int64, sessionId int32, length of the source identity int32, source identity,
 //     archiveId int64 (not aligned)
@@ -212,7 +213,7 @@ export type ArchiveCounterName = keyof typeof ARCHIVE_COUNTERS;
 // @source aeron-archive/ArchiveCounters, aeron-archive/RecordingPos
 
 const INT64_LENGTH = 8;
-/** The key of a recording's counter: where its fields start. The id of the archive follows the source identity. */
+/** The offsets of the fields in the key of a recording's counter. The id of the archive follows the source identity. */
 export const RECORDING_KEY = {
   recordingId: 0,
   sessionId: 8,

@@ -3,9 +3,8 @@
  * Lets a driver detect immediately that a client exited without closing: killed, crashed, or terminated as a worker
  * thread.
  *
- * The client stores the id of its thread, and the PID namespace in which that id is valid, in the reference id of its
- * heartbeat counter. Java Aeron leaves the field 0, so a driver that finds 0 relies on the heartbeat
- * alone.
+ * The client stores two values in the reference id of its heartbeat counter: its thread id, and the PID namespace in
+ * which that id is valid. Java Aeron leaves the field 0, so a driver that finds 0 relies on the heartbeat alone.
  *
  *     reference id (int64):  | PID namespace (high word) | thread id (low word) |
  */
@@ -33,8 +32,8 @@ export function putClientThread(
  * Whether a client's thread has exited.
  *
  * @param host the host on which the driver runs.
- * @returns true if the thread has exited. False if it still runs, or if the driver can't tell, because the client did
- * not store its thread id or runs in another PID namespace.
+ * @returns true if the thread has exited. False if the thread still runs, or if the driver can't tell, because the
+ * client did not store its thread id or runs in another PID namespace.
  */
 export function hasClientThreadExited(
   counters: CountersReader,
@@ -46,7 +45,8 @@ export function hasClientThreadExited(
 }
 
 /**
- * Whether a client runs in its driver's process. It then needs no heartbeat: the driver sees when its thread exits.
+ * Whether a client runs in its driver's process. Such a client needs no heartbeat, because the driver sees when the
+ * client's thread exits.
  *
  * @param host the `Host` object of the driver.
  */

@@ -14,7 +14,7 @@ export interface ClusterCounterRow {
   readonly unit?: CounterUnit;
   /** Whether the counters of this type are the buckets and the sum of a `LatencyHistogram`. */
   readonly isHistogram?: true;
-  /** The component that adds it: the consensus module, a service, or a backup. */
+  /** The component that adds the counter: the consensus module, a service, or a backup. */
   readonly owner: 'module' | 'service' | 'backup';
   /** The metric's name after the prefix `cluster_`. By default, it is derived from the row's name. */
   readonly metric?: string;
@@ -433,7 +433,9 @@ export type ClusterCounterName = keyof typeof CLUSTER_COUNTERS;
 /** Precedes the reasons in the label of a PROBLEMS counter. */
 export const NOT_READY_MARK = ' not ready: ';
 
-/** Extracts the reasons from the label of a PROBLEMS counter. While the label is rewritten, they may be missing. */
+/**
+ * Extracts the reasons from the label of a PROBLEMS counter. While the label is rewritten, the reasons may be missing.
+ */
 export function problemInLabel(label: string): string {
   const index = label.indexOf(NOT_READY_MARK);
   return index < 0 ? 'its state is changing' : label.slice(index + NOT_READY_MARK.length);
@@ -464,8 +466,8 @@ export const ELECTION_STATE_NAMES = [
 ];
 
 /**
- * Whether a member is the leader, or has caught up with a leader. A suspended member counts as active, because it still
- * counts for the quorum, so a rolling restart may continue.
+ * Whether a member is the leader, or has caught up with a leader. A suspended member counts as active, because it is
+ * still part of the quorum. So a rolling restart may continue.
  */
 export function isMemberActive(moduleState: string | undefined, electionState: string | undefined): boolean {
   return electionState === 'CLOSED' && ['ACTIVE', 'SNAPSHOT', 'SUSPENDED'].includes(moduleState ?? '');

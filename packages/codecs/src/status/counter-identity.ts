@@ -116,7 +116,7 @@ export function heartbeatLabelSuffix(clientName: string, version: string, commit
   return ` name=${clientName} ${formatVersionInfo(version, commit)}`;
 }
 
-/** The client's name, which it appended to the label of its heartbeat or session counter. */
+/** Extracts the client's name from the label of its heartbeat counter or session counter. */
 export function clientNameInLabel(label: string): string {
   const rest = / name=(.*)/.exec(label)?.[1] ?? '';
   return rest.slice(0, Math.max(0, rest.indexOf(' version=')));

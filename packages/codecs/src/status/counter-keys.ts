@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads the keys of the driver's counters. They are written by another process, so an invalid key reads as undefined.
+ * Reads the keys of the driver's counters. The keys are written by another process, so an invalid key reads as
+ * undefined.
  */
 import { type AtomicBuffer, MAX_COUNTER_KEY_LENGTH } from '@aeron/core/internal';
 import type { StreamIdentity } from './counter-identity.ts';

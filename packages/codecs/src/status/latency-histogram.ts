@@ -17,7 +17,7 @@ export function boundInLabel(label: string): string | undefined {
   return /: bucket up to (\S+) s/.exec(label)?.[1];
 }
 
-/** Writes a histogram, from one thread only. Buckets are not cumulative: the reader adds them up. */
+/** Writes a histogram, from one thread only. Buckets are not cumulative: the reader computes the cumulative counts. */
 export class LatencyHistogram {
   readonly #counters: readonly AtomicCounter[];
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The limits on the resources that a peer can make a process use, one row for each limit. `docs/reference/LIMITS.md` is
- * generated from the rows. Each row has a rejection counter, and a `PeerQuotas` object that enforces it. See
+ * generated from the rows. Each row has a rejection counter, and a `PeerQuotas` object that enforces the limit. See
  * docs/internals/transport.md#limits-for-peers.
  */
 
@@ -13,7 +13,7 @@ export type LimitOwner = 'driver' | 'archive' | 'module' | 'service';
 
 export interface LimitRow {
   readonly owner: LimitOwner;
-  /** What is counted, as a plural noun. It is part of errors and of the counter's label. */
+  /** What is counted, as a plural noun. The noun appears in error messages and in the counter's label. */
   readonly resource: string;
   /** The limit for one identity. */
   readonly perPeer?: LimitValue;

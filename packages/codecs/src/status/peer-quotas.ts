@@ -37,8 +37,9 @@ export function quotaBoundsOf(capacity: number, perPeer: number | undefined): Pe
 }
 
 /**
- * Returns how many ordinary streams a stream with this term length counts as. Larger terms count more, because mapping
- * a log causes garbage collections in proportion to its length (docs/internals/transport.md#memory-of-logs).
+ * Returns how many ordinary streams a stream with this term length counts as. Larger terms count more, because the
+ * number of garbage collections that mapping a log triggers grows with the log's length
+ * (docs/internals/transport.md#memory-of-logs).
  */
 export function streamWeight(termLength: number): number {
   return Math.max(Math.ceil(termLength / STANDARD_TERM_LENGTH), 1);
@@ -107,7 +108,7 @@ export class PeerQuotas {
 
   /**
    * Checks amounts against the limits, for a caller that keeps track of the amounts itself. A rejection is counted. The
-   * rejection message omits values that change, so that the error log stores it only once.
+   * rejection message omits values that change, so that the error log stores the message only once.
    *
    * @param peerTotal the total amount that the identity would hold afterwards.
    * @returns the rejection message; undefined if the limit allows the amounts.

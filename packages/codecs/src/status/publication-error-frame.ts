@@ -12,7 +12,7 @@ export interface SourceAddress {
 }
 
 /**
- * An error that a receiver reported to a publication. Frozen, so it may be kept.
+ * An error that a receiver reported to a publication. The object is frozen, so an application may retain it.
  *
  * @source aeron-client/PublicationErrorFrame
  */

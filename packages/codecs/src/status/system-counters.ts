@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The counters that every driver has exactly once, one row each. The index of a row is the system counter id, the
- * counter id and the registration id. The driver appends its threading mode, thresholds or version to some labels.
+ * The counters that every driver has exactly once, one row each. A row's index serves as the system counter id, as the
+ * counter id and as the registration id. The driver appends its threading mode, thresholds or version to some labels.
  */
 
 import { type CountersReader, widenStrings } from '@aeron/core/internal';

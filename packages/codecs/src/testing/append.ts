@@ -86,7 +86,7 @@ export function claimFrameExclusive(log: PublicationLog, length: number): number
   return result < 0 ? result : positionAfterClaim(log);
 }
 
-/** Claims a range without writing a header, as a publisher that dies right after its claim. */
+/** Claims a range without writing a header, like a publisher that dies right after its claim. */
 export function claimTail(log: PublicationLog, alignedLength: number): number {
   const result = tryClaimTail(log, alignedLength);
   return result < 0 ? result : positionAfterClaim(log);

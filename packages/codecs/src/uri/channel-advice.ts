@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Common mistakes in channels that are valid, and that a driver therefore accepts. Pure. */
+/** Detects common mistakes in channels that are still valid, and that a driver therefore accepts. Pure functions. */
 import { isLoopbackEndpoint, nearestName } from '@aeron/core/internal';
 import { URI_PARAMETERS } from './uri-parameters.ts';
 
@@ -56,7 +56,8 @@ const CAUSES: readonly ((parameters: Parameters, side?: Side) => string | false 
 /**
  * Returns hints on why a stream may not connect, to append to an error message. Each hint starts with `. `.
  *
- * @param side the side of the stream that the application added. Without it, only causes in the addresses are named.
+ * @param side the side of the stream that the application added. If it is omitted, the hints cover only problems with
+ * the addresses.
  */
 export function connectionAdvice(channel: string, side?: Side): string {
   const parameters = parseParametersLeniently(channel);
@@ -77,7 +78,10 @@ export function secondAddressAdvice(endpoint: string): string | undefined {
     : `If the receiver listens on 0.0.0.0, and ${endpoint} is a secondary address of its machine, such as a floating IP, its responses come from a different address. In that case, set aeron.driver.connect=false in the sender's media driver`;
 }
 
-/** The names of parameters that drivers ignore. They may be an application's own, or those of a later version. */
+/**
+ * The names of parameters that drivers ignore. Such a parameter may be defined by the application, or by a later
+ * version.
+ */
 export function unknownParameters(channel: string): string[] {
   return Object.keys(parseParametersLeniently(channel)).filter((name) => !KNOWN_NAMES.includes(name));
 }

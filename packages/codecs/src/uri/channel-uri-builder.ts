@@ -59,8 +59,8 @@ export function channelUri(options: ChannelUriOptions): string {
 }
 
 /**
- * Returns the parameter if called without an argument. Otherwise sets it, removes it (null), or copies it from a
- * ChannelUri.
+ * Returns the parameter if called without an argument. A value sets the parameter, null removes it, and a ChannelUri
+ * provides the value to copy.
  */
 export interface ParameterMethod<K extends UriParameterKey, Self> {
   (): UriParameterValue<K> | undefined;
@@ -247,8 +247,8 @@ for (const key of URI_PARAMETER_KEYS) {
 
 /**
  * Creates channel URIs step by step. Each parameter has a method, which returns the value if called without an
- * argument. Otherwise it sets the value, removes it (null), or copies it from a ChannelUri. The order of the parameters
- * in the URI is fixed.
+ * argument. A value as the argument sets the parameter, null removes the parameter, and a ChannelUri provides the value
+ * to copy. The order of the parameters in the URI is fixed.
  *
  * @source aeron-client/ChannelUriStringBuilder
  */
@@ -422,7 +422,7 @@ type StartKey = 'initialTermId' | 'termId' | 'termOffset' | 'termLength';
 type StartParams = { readonly [K in StartKey]?: number | undefined };
 
 /**
- * Checks the three parameters that define where a stream starts. They only work together.
+ * Checks the three parameters that define where a stream starts. Either all three or none must be given.
  *
  * @returns the problem, or undefined.
  */

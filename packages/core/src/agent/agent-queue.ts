@@ -26,7 +26,8 @@ export interface AgentInbox<Command> {
 }
 
 /**
- * A queue between agents of one thread. Commands wait here, so that an agent is never called during its own duty cycle.
+ * A queue between agents of one thread. Commands wait here, so that no agent is called re-entrantly during its own duty
+ * cycle.
  */
 export class ThreadLocalQueue<Command> implements AgentProxy<Command>, AgentInbox<Command> {
   readonly #commands: Command[] = [];
@@ -75,9 +76,9 @@ export class ThreadLocalQueue<Command> implements AgentProxy<Command>, AgentInbo
 // Sends commands to another agent, without blocking and without losing any. If the queue is full, the outbox keeps the
 // commands in order, and `flush` offers them again in later duty cycles.
 //
-// The list of unsent commands has no built-in limit, so the sending agent must bound it. Either the agent accepts no
-// further work while `isApplyingBackPressure` is true, or it uses `offer` for commands that outside parties can
-// trigger.
+// The list of unsent commands has no built-in limit, so the sending agent must bound that list. Either the agent
+// accepts no further work while `isApplyingBackPressure` is true, or it uses `offer` for commands that outside parties
+// can trigger.
 
 /** @source aeron-driver/SenderProxy, aeron-driver/ReceiverProxy, aeron-driver/DriverConductorProxy */
 export class AgentOutbox<Command> {
@@ -113,7 +114,7 @@ export class AgentOutbox<Command> {
     }
   }
 
-  /** Sends the command only if that is possible now. @returns whether it was sent. */
+  /** Sends the command only if that is possible now. @returns whether the command was sent. */
   offer(command: Command): boolean {
     return this.#unsent.length === 0 && this.#tryOffer(command);
   }

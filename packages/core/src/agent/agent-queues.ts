@@ -82,8 +82,8 @@ export class RingQueues<Contents> implements AgentQueues<Contents> {
 const COMMAND_TYPE_ID = 1;
 const RECORDS_LENGTH = 1024 * 1024;
 /**
- * `isFull` is true when the queue has less free space than this. It is enough for the largest ordinary command, which
- * has two channel URIs of 4095 characters.
+ * `isFull` is true when the queue has less free space than this. This space is enough for the largest ordinary command,
+ * which has two channel URIs of 4095 characters.
  */
 const RESERVED_LENGTH = 16 * 1024;
 

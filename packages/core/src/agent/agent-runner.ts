@@ -24,7 +24,8 @@ const PASSES_PER_CLOCK_READ = 8;
 const TIMER_RESOLUTION_NS = 1_000_000;
 /**
  * The number of consecutive parks below the timer resolution that the runner replaces with yields, so that an agent
- * that has just become idle reacts fast. After that it uses the shortest timer, so that an idle agent does not spin.
+ * that has just become idle reacts fast. After that the runner uses the shortest timer, so that an idle agent does not
+ * spin.
  */
 const SHORT_PARKS_AS_YIELDS = 12;
 
@@ -80,7 +81,7 @@ export class AgentRunner {
     return this.#invoker.isClosed;
   }
 
-  /** Starts the agent, once. Returns after its `onStart`. The first duty cycle runs later. */
+  /** Starts the agent, once. Returns after the agent's `onStart`. The first duty cycle runs later. */
   startOnEventLoop(loop: EventLoopOptions): void {
     assert(
       !this.#invoker.isStarted && !this.isClosed,
@@ -101,7 +102,9 @@ export class AgentRunner {
     }
   }
 
-  /** Closes the agent now, or after the duty cycle if called from within one. Idempotent. @returns `closed`. */
+  /**
+   * Closes the agent now, or after the duty cycle if called from within a duty cycle. Idempotent. @returns `closed`.
+   */
   close(): Promise<void> {
     this.#isStopping = true;
     if (!this.#isInSlice && (this.#loop !== undefined || !this.#invoker.isStarted)) {
@@ -120,7 +123,7 @@ export class AgentRunner {
     this.#closed(undefined);
   }
 
-  /** Ends an idle time early. Call it when there is work for the agent. */
+  /** Ends the runner's idle period early. Call this method when there is work for the agent. */
   wake(): void {
     if (this.#isParked && this.#handle !== undefined && !this.#isStopping) {
       const { scheduler } = this.#loop as EventLoopOptions;

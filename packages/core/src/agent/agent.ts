@@ -15,11 +15,11 @@ export interface Agent {
    * @throws AgentTerminationError to terminate the agent.
    */
   doWork(): number;
-  /** @internal The schedule that `doWork` runs. The runner asks it when the next duty cycle is due. */
+  /** @internal The schedule that `doWork` runs. The runner asks the schedule when the next duty cycle is due. */
   readonly schedule?: Schedule | undefined;
   /** Whether the agent waits for promises. If so, its thread must not block the event loop. Default false. */
   readonly needsEventLoop?: boolean;
-  /** Called once after the last `doWork`, even if that failed. */
+  /** Called once after the last `doWork`, even if that call threw. */
   onClose?(): void;
 }
 

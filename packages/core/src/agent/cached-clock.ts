@@ -12,7 +12,7 @@ const COARSE_STEP_NS = 1_000_000;
 
 /**
  * The time of the current duty cycle, wrapped in an object for calls in hot loops. V8 would allocate a bare number for
- * each call. The object changes in every duty cycle, so do not keep it as a record of the time.
+ * each call. The object changes in every duty cycle, so do not retain the object as a timestamp.
  */
 export interface CycleTime {
   readonly ns: number;
@@ -30,7 +30,7 @@ export class CachedClock implements Clock {
   readonly #now = new MutableTime();
   #epochMs = 0;
   /**
-   * The result of `coarseNanoTime`. The field starts as undefined, so that V8 stores a reference to the number in it.
+   * The result of `coarseNanoTime`. The field starts as undefined, so that V8 stores a reference to a boxed number.
    * Otherwise V8 would allocate a new number each time that the value is passed to a function.
    */
   #coarseNs: number | undefined = undefined;
@@ -48,7 +48,7 @@ export class CachedClock implements Clock {
   }
 
   /**
-   * Returns a time that is up to a millisecond behind `nanoTime`. Use it for frequent calls to user-supplied
+   * Returns a time that is up to a millisecond behind `nanoTime`. Use this time for frequent calls to user-supplied
    * strategies, which take a bare number.
    */
   coarseNanoTime(): number {

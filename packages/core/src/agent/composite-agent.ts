@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Combines several agents into one. Its duty cycle runs the duty cycle of each, in order. If one throws, the next duty
- * cycle starts with the agent after it, so an agent that always fails does not stop the others.
+ * Combines several agents into one. One duty cycle of the composite runs each agent once, in order. If an agent throws,
+ * the next duty cycle starts with the following agent, so an agent that always fails does not stop the others.
  *
  * @source agrona/CompositeAgent, aeron-driver/FixedNameCompositeAgent
  */
@@ -18,7 +18,8 @@ export class CompositeAgent implements Agent {
 
   /**
    * @param roleName default: the names of the agents, as in `[a,b]`.
-   * @param platform pass it if all agents have schedules. A duty cycle then runs only the agents that are due.
+   * @param platform pass a platform if every agent has a `Schedule`. A duty cycle then runs only the agents that are
+   * due.
    */
   constructor(
     agents: readonly Agent[],

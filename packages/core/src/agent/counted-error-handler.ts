@@ -29,8 +29,8 @@ export class CountedErrorHandler {
   readonly onError: ErrorHandler;
   /**
    * Like `onError`, for an error caused by a remote caller. The error log is never emptied, so each caller may use only
-   * half of the space that other callers have left. Beyond that, its errors are only counted and passed to the
-   * delegate.
+   * half of the space that other callers have left. Beyond that share, the caller's errors are only counted and passed
+   * to the delegate.
    */
   readonly onCallerError: (error: Error, caller: string) => void;
   /** The error messages caused by callers, and their bytes. The length of the error log bounds both collections. */
@@ -45,7 +45,7 @@ export class CountedErrorHandler {
     this.onCallerError = (error, caller) => this.#onError(error, options, caller);
   }
 
-  /** Stops using the error log and the counter. Call it before their memory is unmapped. */
+  /** Stops using the error log and the counter. Call this method before their memory is unmapped. */
   close(): void {
     this.#isClosed = true;
   }
@@ -68,7 +68,10 @@ export class CountedErrorHandler {
     }
   }
 
-  /** Charges an error message to the caller's share of the error log; duplicates are free. @returns whether it fits. */
+  /**
+   * Adds an error message's size to the caller's usage of the error log. A duplicate adds nothing.
+   * @returns whether the message fits into the caller's share.
+   */
   #tryCharge(caller: string, text: string, errorLog: DistinctErrorLog): boolean {
     if (this.#callerMessages.has(text)) {
       return true;

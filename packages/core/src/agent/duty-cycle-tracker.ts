@@ -29,7 +29,7 @@ export class DutyCycleTracker {
   private readonly stalls: StallCounters | undefined;
   private timeOfLastUpdateNs = 0;
 
-  /** @param stalls the counters to report to. Without them, nothing is reported. */
+  /** @param stalls the counters to report to. Without counters, nothing is reported. */
   constructor(stalls?: StallCounters) {
     this.stalls = stalls;
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Idle strategies determine what a runner does between two duty cycles. A strategy only returns a decision. The runner
- * executes it, because a worker thread may block to park, whereas an event loop must not.
+ * executes the decision, because a worker thread may block to park, whereas an event loop must not.
  *
  * @hot
  */

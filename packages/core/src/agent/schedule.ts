@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs only the parts of an agent that have work (docs/internals/transport.md#schedules). Each part is a job. A pass
- * runs the due jobs, stage by stage. A job that is woken for a later stage runs in the same pass, so a message can
- * cross all stages in one pass.
+ * Runs only the parts of an agent that have work (docs/internals/transport.md#schedules). Each part is a job. Each job
+ * belongs to a numbered stage. A pass is one duty cycle, and runs the due jobs stage by stage. A job that is woken for
+ * a later stage runs in the same pass, so a message can cross all stages in one pass.
  *
  *     wake(), wait queue, socket, deadline ─▶ due ─▶ run ────┬─ it did work, or was woken again ─▶ due
  *                                                            ├─ it polls ─▶ runs in each pass, between short parks
  *                                                            └─ else ─────▶ is idle, and costs nothing
  *
- * The wait queues of a job are armed before each run. So anything that the run misses is signalled, and no second check
- * is needed.
+ * The wait queues of a job are armed before each run. So any work that arrives too late for the run signals the queue,
+ * and no second check is needed.
  *
  * @hot
  */
@@ -28,7 +28,7 @@ const UNSIGNALLED = 2;
 const DUE = 3;
 const CLOSED = 4;
 
-/** Special results of `Schedule.idleTimeNs`. They are negative, and stand for a job state instead of a duration. */
+/** Special results of `Schedule.idleTimeNs`. Each is negative, and stands for a job state instead of a duration. */
 export const IDLE_DUE = -DUE;
 export const IDLE_UNSIGNALLED = -UNSIGNALLED;
 export const IDLE_POLLING = -POLLING;
@@ -54,13 +54,13 @@ export interface JobOptions {
    */
   readonly repeats?: boolean;
   /**
-   * Set this if the job's work, such as data on a socket, can wake only a thread with the idle strategy `wake`. In a
-   * thread with any other idle strategy, the job then polls.
+   * Set this if new work for the job, such as data on a socket, causes a wake-up only under the idle strategy `wake`.
+   * In a thread with any other idle strategy, the job then polls.
    */
   readonly needsWakeUps?: boolean;
   /** Whether the new job is idle until it is woken, instead of being due immediately; default false. */
   readonly startsIdle?: boolean;
-  /** A nested schedule that the job's work runs. The job is due whenever the nested schedule is due. */
+  /** A nested schedule that the job's `doWork` runs. The job is due whenever the nested schedule is due. */
   readonly inner?: Schedule | undefined;
 }
 
@@ -102,12 +102,14 @@ class Stage {
 export class Job {
   /**
    * Whether the job watches its wait queues. While this is false, the wait queues are not armed again, do not wake the
-   * job, and do not make it poll. `hasUnarmedQueue` then shows whether the job may have missed a signal.
+   * job, and do not make the job poll. `hasUnarmedQueue` then shows whether the job may have missed a signal.
    */
   isWatching = true;
   /** The earliest time passed to `wakeAt` that is still in the future. */
   deadlineNs = NEVER;
-  /** The time at which the job's timer fires. It is the deadline, delayed by at most the slack given to `wakeAt`. */
+  /**
+   * The time at which the job's timer fires. This time is the deadline, delayed by at most the slack given to `wakeAt`.
+   */
   timerNs = NEVER;
   timerIndex = -1;
   state = IDLE;
@@ -158,15 +160,16 @@ export class Job {
   }
 
   /**
-   * Requests a run in the next pass, which follows within a millisecond. Use it to wait for work that sends no signal.
+   * Requests a run in the next pass, which follows within a millisecond. Use this method to wait for work that sends no
+   * signal.
    */
   poll(): void {
     this.wake(POLLING);
   }
 
   /**
-   * Requests a run at this time. Only the earliest time is kept, so call it again in each run. On a hot path, compare
-   * with `deadlineNs` first, because the argument can allocate.
+   * Requests a run at this time. Only the earliest time is kept, so call this method again in each run. On a hot path,
+   * compare with `deadlineNs` first, because passing a large number can allocate.
    *
    * @param slackNs how late the run may be. Deadlines with the same slack share their wake-ups.
    */
@@ -258,13 +261,16 @@ export class Schedule implements JobWork {
   readonly now: CycleTime;
   readonly watches: WatchSet | undefined;
   /**
-   * A callback that the runner sets. The schedule calls it when a job needs a pass earlier than the schedule last
-   * reported to the runner.
+   * A callback that the runner sets. The schedule calls this callback when a job needs a pass before the time that was
+   * last reported to the runner.
    */
   onWake: (() => void) | undefined = undefined;
   /** The runner sets this after a long park, so that the park is not measured as part of a duty cycle. */
   hasParked = true;
-  /** How often a job found work after only the periodic sweep had woken it. Each case is a lost or missing wake-up. */
+  /**
+   * How often a job found work in a run that only the periodic sweep, which wakes all jobs, had triggered. Each case is
+   * a lost or missing wake-up.
+   */
   missedWakeUpCount = 0;
   /**
    * The job of an outer schedule that runs this schedule. This field, `isRunning` and `counts` are public only for the
@@ -281,7 +287,7 @@ export class Schedule implements JobWork {
   readonly #jobs = new Set<Job>();
   /**
    * A binary heap of the jobs that have a timer. Only the first `#timerCount` elements are valid. The array is never
-   * shortened, because it would allocate when it grew again.
+   * shortened, because growing it again would allocate.
    */
   readonly #timers: Job[] = [];
   #timerCount = 0;
@@ -337,8 +343,8 @@ export class Schedule implements JobWork {
 
   /**
    * Adjusts an interval that starts in this pass by at most `slackNs`, so that it ends at a multiple of twice the
-   * slack. Periodic jobs then share wake-ups, at half the rate that `wakeAt` alone would cause. A polling thread keeps
-   * the exact interval.
+   * slack. Periodic jobs then share wake-ups, and wake the thread half as often as with `wakeAt` alone. A polling
+   * thread keeps the exact interval.
    */
   alignedNs(intervalNs: number, slackNs: number): number {
     const periodNs = 2 * slackNs;
@@ -351,8 +357,8 @@ export class Schedule implements JobWork {
 
   /**
    * Lets a simulation stop the passes of this agent between two stages, as an operating system stops a thread
-   * (docs/internals/testing.md#simulation). Call it for each agent that can have a dedicated thread. It has no effect
-   * on a real platform.
+   * (docs/internals/testing.md#simulation). Call this method for each agent that can have a dedicated thread. The call
+   * has no effect on a real platform.
    *
    * @cold
    */
@@ -418,9 +424,9 @@ export class Schedule implements JobWork {
   }
 
   /**
-   * Tells the runner how long it may idle after a pass.
+   * Tells the runner how long to idle after a pass.
    *
-   * @returns the time until the next deadline in ns, at most a second, or a `IDLE_` constant.
+   * @returns the time until the next deadline in ns, at most a second, or an `IDLE_` constant.
    */
   idleTimeNs(): number {
     const { counts } = this;
@@ -439,7 +445,8 @@ export class Schedule implements JobWork {
   }
 
   /**
-   * Checks whether the runner may stay idle. The runner calls it after an idle period that no wake-up interrupted.
+   * Checks whether the runner may stay idle. The runner calls this method after an idle period that no wake-up
+   * interrupted.
    *
    * @returns how much longer the runner may idle without a pass, in ns; 0 if a pass is needed now.
    */
@@ -453,7 +460,10 @@ export class Schedule implements JobWork {
     return Math.ceil(Math.max(Math.min(idleTimeNs, probe.intervalNs, MAX_IDLE_NS), 0)) | 0;
   }
 
-  /** Adds a job to the timer heap, or moves it there. A job calls this when its `timerNs` has become earlier. */
+  /**
+   * Adds a job to the timer heap, or updates its position in the heap. A job calls this when its `timerNs` has become
+   * earlier.
+   */
   setTimer(job: Job): void {
     this.#insertTimer(job, job.timerIndex < 0 ? this.#timerCount++ : job.timerIndex);
     if (job.timerIndex === 0 && !this.isRunning) {
@@ -502,7 +512,10 @@ export class Schedule implements JobWork {
     }
   }
 
-  /** After a pass of an inner schedule, passes its most urgent job state and its next deadline to the outer job. */
+  /**
+   * After a pass of an inner schedule, reports that schedule's most urgent job state and next deadline to the outer
+   * job.
+   */
   #notifyOuter(outer: Job): void {
     const { counts } = this;
     let state = DUE;
@@ -517,9 +530,7 @@ export class Schedule implements JobWork {
     }
   }
 
-  /**
-   * Runs the jobs that are in the stage now. Then it rotates the remaining jobs, so that they take turns to run first.
-   */
+  /** Runs the jobs that are in the stage now. Then rotates the remaining jobs, so that they take turns to run first. */
   #runJobs(stage: Stage): number {
     const { counts, watches, now } = this;
     const { first } = stage;
@@ -584,8 +595,8 @@ export class Schedule implements JobWork {
   }
 
   /**
-   * Schedules one more run shortly. A producer may have published a message without a fence, and that message may not
-   * be visible yet. See `WaitQueue`.
+   * Schedules one more run of the job after a short delay. A producer may have published a message without a fence, and
+   * that message may not be visible yet. See `WaitQueue`.
    */
   #scheduleRecheck(job: Job): void {
     job.wakeAt(this.#platform.clock.nanoTime() + STORE_DELAY_NS, NS_PER_MS);
@@ -607,7 +618,7 @@ export class Schedule implements JobWork {
     this.#sweep();
   }
 
-  /** Wakes all jobs and has their wait queues armed again, so that a lost wake-up only delays work. @cold */
+  /** Wakes all jobs and re-arms their wait queues, so that a lost wake-up only delays work. @cold */
   #sweep(): void {
     for (const job of this.#jobs) {
       const isWokenBySweep = job.state === IDLE && job.inner === undefined && job.deadlineNs > this.#now.ns;

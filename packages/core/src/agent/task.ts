@@ -5,7 +5,7 @@ import type { Clock } from '../platform/platform.ts';
 
 /**
  * A task is work with many steps that is polled and never blocks. It is written as a generator, which yields the name
- * of its current step whenever it has to wait. This lets sequential code run inside the duty cycles of any agent.
+ * of its current step whenever the task has to wait. This lets sequential code run inside the duty cycles of any agent.
  */
 export type Task<Result, Step extends string = string> = Generator<Step, Result, void>;
 
@@ -72,8 +72,8 @@ export function* withTimeout<Result>(
 /**
  * Detects that a position has stopped advancing.
  *
- * @returns a function to call repeatedly with the current position. It throws AeronError TIMEOUT if the position stays
- * the same for longer than `timeoutNs`.
+ * @returns a function to call repeatedly with the current position. That function throws AeronError TIMEOUT if the
+ * position stays the same for longer than `timeoutNs`.
  */
 export function watchProgress(clock: Clock, timeoutNs: number, problem: MessageText): (position: number) => void {
   let lastPosition: number | undefined;

@@ -92,8 +92,8 @@ function formatErrorChain(thrown: unknown, seen: Set<unknown>): string {
 }
 
 /**
- * Formats one error without its causes. It takes only the frames from `error.stack`, because the first line of the
- * stack has the name of the class that captured it.
+ * Formats one error without its causes. Only the frames are taken from `error.stack`, because the first line of the
+ * stack has the name of the class that captured the stack.
  */
 function formatSingleError(error: Error): string {
   const frames = truncateMiddle(error.stack ?? '')

@@ -44,9 +44,9 @@ export const FORMATS = {
 } as const satisfies Record<string, Format>;
 
 /**
- * The formats of data inside recordings, or whose positions are replicated state. Their format headers are stored apart
- * from the data, in the member's state file and in a backup's manifest, so a starting member checks them before it
- * writes anything.
+ * The formats of data inside recordings, and the formats whose positions are replicated state. Their format headers are
+ * stored apart from the data, in the member's state file and in a backup's manifest, so a starting member checks the
+ * headers before writing anything.
  */
 export const REPLICATED_FORMATS: readonly Format[] = [
   FORMATS.serviceFile,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Asks user code for a permission, and denies it if that code fails. */
+/** Asks user code for a permission, and denies the permission if that code fails. */
 import { AeronError, toError, withFields } from '@aeron/base/internal';
 
 /**

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Clients and drivers that belong to the process instead of a module, so that a hot reload does not open them again.
+ * Clients and drivers that belong to the process instead of a module, so that a hot reload does not open duplicates.
  * See docs/internals/transport.md#waiting-in-a-client.
  */
 import {
@@ -21,8 +21,8 @@ export type OpenResource = AsyncDisposable & { readonly isClosed?: boolean };
 /** The result of {@link openOnce}. */
 export interface OpenOnce<Value> {
   /**
-   * Returns the value, and opens it first if it is not open. If a resource of the value has closed, for example because
-   * its driver was lost, this call closes the other resources and opens the value again.
+   * Returns the value, and calls `open` first if needed. If one of the resources that `open` registered has closed, for
+   * example because its driver was lost, this call closes the other resources and calls `open` again.
    *
    * @throws the error thrown by the `open` function. The next call retries.
    */
@@ -37,7 +37,7 @@ export interface OpenOnce<Value> {
 
 /**
  * The shared state for one name. It is plain data and not a class, because the thread may have loaded several copies of
- * this package, and all of them read it.
+ * this package, and all copies read this state.
  */
 interface Entry {
   readonly value: Promise<unknown>;
@@ -47,14 +47,14 @@ interface Entry {
 }
 
 /**
- * The key of the entries in the global object. They are kept there because a hot reload may evaluate this module again
- * as well, which would reset a module variable.
+ * The key of the entries in the global object. The entries are stored there because a hot reload may evaluate this
+ * module again as well, which would reset a module variable.
  */
 const ENTRIES = Symbol.for('aeron.open-once.1');
 
 /**
  * Opens clients or drivers once in a process, however often a hot reload evaluates the calling module. All calls with
- * the same name share one value. A worker thread has its own.
+ * the same name share one value. A worker thread has its own value.
  *
  * @example
  * export const orders = openOnce('orders', async (use) => {
@@ -62,8 +62,8 @@ const ENTRIES = Symbol.for('aeron.open-once.1');
  *   return await aeron.addPublication('aeron:ipc', 1001);
  * });
  * await (await orders.get()).offerAsync('order 17');
- * @param open runs at the first `get`. It passes each client and driver to `use`, which returns its argument. If `open`
- * throws, those are closed.
+ * @param open runs at the first `get`. The function passes each client and driver to `use`, which returns its argument.
+ * If `open` throws, the resources passed so far are closed.
  * @throws AeronError INVALID_ARGUMENT.
  */
 export function openOnce<Value>(
@@ -152,7 +152,10 @@ async function closeAll(resources: OpenResource[]): Promise<void> {
   }
 }
 
-/** Prints an error from closing resources. It is not thrown, because the caller must get the result of opening. */
+/**
+ * Prints an error from closing resources. The error is not thrown, because that would hide the result or the error of
+ * `open` from the caller.
+ */
 function report(error: unknown): void {
   dispatchLogMessage(consoleLogger(), errorLogMessage(toError(error), 'client', realTime.epochMs()));
 }

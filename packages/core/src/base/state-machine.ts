@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A state with a table of allowed transitions. The resource that owns the state changes it only through `transition`,
- * so a forbidden step fails where it happens.
+ * A state with a table of allowed transitions. The resource that owns the state changes the state only through
+ * `transition`, so a forbidden transition throws immediately.
  */
 import { assert } from '@aeron/base/internal';
 
@@ -26,7 +26,9 @@ export class StateMachine<S extends string> {
     this.#onTransition = onTransition;
   }
 
-  /** Changes the state. @throws AssertionError, without changing it, if the table does not allow the transition. */
+  /**
+   * Changes the state. @throws AssertionError, leaving the state unchanged, if the table does not allow the transition.
+   */
   transition(to: S): void {
     const from = this.current;
     assert(this.#allowed[from].includes(to), `invalid state transition: resource=${this.#name} from=${from} to=${to}`);

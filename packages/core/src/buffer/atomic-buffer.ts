@@ -4,7 +4,8 @@
  * the same order, so that all instances have the same shape for V8.
  *
  * Integers are little-endian, as on the wire and in shared files. Plain access uses a DataView, which checks bounds and
- * needs no alignment. Ordered and atomic access needs a naturally aligned address, and throws a RangeError without it.
+ * needs no alignment. Ordered and atomic access needs a naturally aligned address, and throws a RangeError for any
+ * other address.
  *
  * @hot
  */
@@ -46,7 +47,7 @@ export type BytesLike = ArrayBufferView | ArrayBufferLike;
  * Bytes with plain, ordered and atomic access, little-endian. An offset out of range is a RangeError.
  *
  * The methods do not check types. As with a DataView, `undefined` and `NaN` become 0, a fraction is truncated, and a
- * value that is too large loses its high bits. The same applies to offsets too.
+ * value that is too large loses its high bits. Offsets are coerced in the same way.
  */
 export class AtomicBuffer implements Int64Views, CopyViews {
   /** Length in bytes. */
@@ -86,8 +87,8 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     const aligned = base % ATOMIC_ALIGNMENT === 0;
     const atomicMemory = aligned ? memory : NO_BYTES;
     const atomicBase = aligned ? base : 0;
-    // Force an int32. A file length arrives as a double, and storing one would make V8 use doubles for this field in
-    // all buffers, and for every offset computed from it.
+    // Force an int32. A file length arrives as a double, and storing a double would make V8 use doubles for this field
+    // in all buffers, and for every offset computed from this field.
     this.capacity = capacity | 0;
     this.memory = memory;
     this.memoryOffset = base;
@@ -365,7 +366,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     this.bytes.fill(value, offset, offset + length);
   }
 
-  /** Returns a view of the bytes, which is valid as long as the memory. Allocates: not for hot code. */
+  /** Returns a view of the bytes, which is valid as long as the memory is mapped. Allocates: not for hot code. */
   subarray(offset: number, length: number): Uint8Array {
     this.boundsCheck(offset, length);
     return this.bytes.subarray(offset, offset + length);
@@ -440,8 +441,9 @@ export class AtomicBuffer implements Int64Views, CopyViews {
   }
 }
 
-// Throws for an unaligned offset. Each method inlines the alignment test, because a call is slow until V8 optimises it.
-// That test also rejects fractions and values beyond 31 bits, which the shift could turn into a valid index.
+// Throws for an unaligned offset. Each method inlines the alignment test, because a call is slow until V8 has optimised
+// the caller. That test also rejects fractions and values beyond 31 bits, which the shift could turn into a valid
+// index.
 function throwUnaligned(offset: number, alignment: number): never {
   throw new RangeError(`offset is not aligned: offset=${offset} alignment=${alignment}`);
 }

@@ -24,13 +24,13 @@ export interface CopyViews {
 }
 
 /**
- * Whether `Buffer.copy` works without creating a view. On Node 20 it creates one internally, and takes 30 ns longer
- * than `set` with an explicit view.
+ * Whether `Buffer.copy` works without creating a view. On Node 20, `Buffer.copy` creates a view internally, and takes
+ * 30 ns longer than `set` with an explicit view.
  */
 const HAS_FAST_COPY = Number.parseInt(globalThis.process?.versions?.node, 10) >= 22;
 /**
- * Up to this length, a loop over aligned words is faster than a native copy call. On Node 20, it takes 91 ns instead of
- * 114 ns for 1344 bytes.
+ * Up to this length, a loop over aligned words is faster than a native copy call. On Node 20, the loop takes 91 ns
+ * instead of 114 ns for 1344 bytes.
  */
 const SHORT_ALIGNED_LENGTH = HAS_FAST_COPY ? 512 : 2048;
 const SHORT_UNALIGNED_LENGTH = 128;
@@ -105,7 +105,7 @@ export function copyArray(
 
 /**
  * Copies a fragment of a large message into or out of a log. The log's memory was last used by another core, so its
- * cache lines must be fetched. `memcpy` fetches more of them at a time than a loop over words does. The caller has
+ * cache lines must be fetched. `memcpy` fetches more cache lines at a time than a loop over words does. The caller has
  * checked both ranges.
  */
 export function copyFragment(

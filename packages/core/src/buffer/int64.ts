@@ -52,7 +52,7 @@ export function loadInt64(views: Int64Views, index: number): number {
 
 /**
  * As `loadInt64`, but stores the result in `target[0]`. This avoids an allocation: V8 allocates a large number that a
- * function returns, unless it inlines the call.
+ * function returns, unless the call is inlined.
  */
 export function loadInt64Into(views: Int64Views, index: number, target: Float64Array): void {
   scratchFloat[0] = views.float64[index] as number;
@@ -117,9 +117,9 @@ export function storeInt64Release(views: Int64Views, index: number, value: numbe
 }
 
 /**
- * Holds a position or a count, so that it can be passed to and from functions without allocation. V8 allocates an
- * argument or a result above 2^31, unless it inlines the call. In contrast, V8 updates a field in place if that field
- * has only ever held numbers.
+ * Holds a position or a count, so that the value can be passed to and from functions without allocation. V8 allocates
+ * an argument or a result above 2^31, unless the call is inlined. In contrast, V8 updates a field in place if that
+ * field has only ever held numbers.
  */
 export class Int64Cell {
   /** The number, exact up to 2^53. */
@@ -159,9 +159,9 @@ export function storeInt64Volatile(views: Int64Views, index: number, value: numb
 /**
  * Atomic addition.
  *
- * If the addition does not carry into the high word, a compare-and-exchange of the low word is enough. It succeeds only
- * if the low word has not changed, and the high word does not matter. Otherwise, and for negative values and values
- * beyond 2^53, one 64-bit addition is used.
+ * If the addition does not carry into the high word, a compare-and-exchange of the low word is enough. The exchange
+ * succeeds only if the low word has not changed, and the high word does not matter. Otherwise, and for negative values
+ * and values beyond 2^53, one 64-bit addition is used.
  *
  * @returns the previous value.
  */

@@ -2,10 +2,10 @@
 /**
  * Ordered access to int32 fields that are used for every message (ADR 0001): loads that acquire, stores that release.
  *
- * `Atomics` would be correct on every CPU, but it is slow: V8 does not inline its loads, and its store is a full
- * barrier. On x86-64, every load acquires and every store releases, so these functions use plain accesses there. This
- * relies on V8 not removing, duplicating or reordering accesses to typed arrays, which litmus tests check. On other
- * CPUs, the functions use `Atomics`.
+ * `Atomics` would be correct on every CPU, but is slow: V8 does not inline `Atomics.load`, and `Atomics.store` is a
+ * full barrier. On x86-64, every load acquires and every store releases, so these functions use plain accesses there.
+ * This relies on V8 not removing, duplicating or reordering accesses to typed arrays, which litmus tests check. On
+ * other CPUs, the functions use `Atomics`.
  *
  * Indexes are in words and must be checked by the caller. For memory that is out of range or was unmapped, a plain load
  * returns undefined and an atomic load throws.
@@ -35,14 +35,15 @@ function storePlain(words: Int32Array, index: number, value: number): void {
 /** Load with acquire order: everything that the writer stored before the value is visible after it. */
 export const loadInt32Acquire: (words: Int32Array, index: number) => number = IS_STRONGLY_ORDERED ? loadPlain : load;
 
-/** Store with release order: everything stored before is visible to any thread that reads the value. */
+/** Store with release order: every earlier store is visible to any thread that reads the value. */
 export const storeInt32Release: (words: Int32Array, index: number, value: number) => void = IS_STRONGLY_ORDERED
   ? storePlain
   : store;
 
 // Memory fences, which JavaScript does not have (ADR 0001). `Atomics` operations are sequentially consistent, but on a
-// weakly ordered CPU that holds only among themselves: a plain store can overtake an atomic store before it, and a
-// plain load can be delayed past an atomic load after it. An atomic store followed by an atomic load prevents both.
+// weakly ordered CPU that ordering holds only between atomic operations: a plain store can overtake an earlier atomic
+// store, and a plain load can be delayed past a later atomic load. An atomic store followed by an atomic load prevents
+// both.
 
 const word = new Int32Array(2);
 

@@ -117,7 +117,8 @@ export class BroadcastReceiver {
   }
 
   // Handles a record that looks corrupt. If the cause is that the transmitter has overwritten the record, the message
-  // is shown as empty, and `validate` returns false. Otherwise the record really is corrupt, and this method throws.
+  // is presented as empty, and `validate` returns false. Otherwise the record really is corrupt, and this method
+  // throws.
   private onInvalidRecord(tail: number): boolean {
     const recordLength = this.length + RECORD_HEADER_LENGTH;
     this.nextRecord = tail;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends messages to any number of receivers in other processes. It does not know them and never waits for them: a
- * receiver that is too slow is lapped, and notices it. There is one transmitter per buffer.
+ * Sends messages to any number of receivers in other processes. The transmitter does not track the receivers and never
+ * waits for them. A slow receiver is lapped, and detects the loss. There is one transmitter per buffer.
  *
  * @hot
  */
@@ -59,7 +59,7 @@ export class BroadcastTransmitter {
     const padding = required > toEnd ? toEnd : 0;
 
     buffer.putInt64Release(this.tailIntentOffset, tail + padding + required);
-    fenceAfterRelease(); // receivers must see the intent before a record is overwritten
+    fenceAfterRelease(); // receivers must see the tail intent before a record is overwritten
     if (padding > 0) {
       buffer.putInt32(recordIndex, padding);
       buffer.putInt32(recordIndex + RECORD_TYPE_OFFSET, PADDING_TYPE_ID);

@@ -26,7 +26,7 @@ export class CopyBroadcastReceiver {
    *
    * @returns number of messages delivered.
    * @throws AeronError BROADCAST_LAPPED if messages were lost; BROADCAST_CORRUPT for an invalid record. The next call
-   * continues after them.
+   * continues after the lost or invalid records.
    */
   receive(handler: MessageHandler): number {
     const receiver = this.receiver;

@@ -62,7 +62,7 @@ export class ManyToOneRingBuffer {
    *
    * @returns false if the ring is full.
    * @throws AeronError INVALID_ARGUMENT for a type id below 1 or a message that is too long; AERON if the consumer has
-   * unblocked the record while it was written.
+   * unblocked the record while the record was being written.
    */
   write(typeId: number, source: AtomicBuffer, offset: number, length: number): boolean {
     source.boundsCheck(offset, length); // check before claiming, because an error after the claim would block the ring
@@ -76,7 +76,8 @@ export class ManyToOneRingBuffer {
   }
 
   /**
-   * Claims space to write a message in place. Commit or abort every claim soon, because the consumer waits for it.
+   * Claims space to write a message in place. Commit or abort every claim soon, because the consumer can't read past an
+   * open claim.
    *
    * @returns the offset of the zeroed body in `buffer`, or INSUFFICIENT_CAPACITY.
    * @throws AeronError INVALID_ARGUMENT for a type id below 1 or a message that is too long.
@@ -88,7 +89,7 @@ export class ManyToOneRingBuffer {
     if (recordOffset < 0) {
       return INSUFFICIENT_CAPACITY;
     }
-    // The negative length is written first. It tells the consumer how much a dead producer has claimed.
+    // The negative length is written first. If the producer dies, that length tells the consumer the size of the claim.
     this.buffer.putInt32Release(recordOffset, -recordLength);
     fenceAfterRelease();
     this.buffer.putInt32(recordOffset + RECORD_TYPE_OFFSET, typeId);
@@ -118,11 +119,11 @@ export class ManyToOneRingBuffer {
   }
 
   /**
-   * Delivers at most `limit` messages, and never continues past the end of the buffer. If the handler throws, its
-   * message is consumed.
+   * Delivers at most `limit` messages, and never continues past the end of the buffer. If the handler throws, the
+   * message still counts as consumed.
    *
    * @returns number of messages delivered.
-   * @throws AeronError RING_BUFFER_CORRUPT if a record is invalid. The messages before it were delivered.
+   * @throws AeronError RING_BUFFER_CORRUPT if a record is invalid. The messages before that record were delivered.
    */
   read(handler: MessageHandler, limit: number): number {
     const buffer = this.buffer;
@@ -213,11 +214,11 @@ export class ManyToOneRingBuffer {
   }
 
   /**
-   * Skips a claim whose producer has died. The consumer calls it when its position has not moved for longer than any
-   * live producer needs.
+   * Skips a claim whose producer has died. The consumer calls this method when the head has not moved for longer than
+   * any live producer needs.
    *
    * @returns whether a claim was skipped.
-   * @throws AeronError RING_BUFFER_CORRUPT if the claim is invalid. It was skipped nevertheless.
+   * @throws AeronError RING_BUFFER_CORRUPT if the claim is invalid. The claim is skipped even then.
    */
   unblock(): boolean {
     return unblockRing(this.buffer, this.capacity, this.consumerPosition, this.producerPosition);

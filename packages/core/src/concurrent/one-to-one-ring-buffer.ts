@@ -2,8 +2,8 @@
 /**
  * A queue of messages from one agent to another agent of the same process, over a SharedArrayBuffer if they run in
  * different threads. There is exactly one producer and one consumer; each has its own instance, or they share one in
- * the same thread. Records have the format of the many-to-one ring. Unlike there, the producer commits a record by
- * moving the tail after writing it, so the consumer need not zero the memory.
+ * the same thread. Records have the format of the many-to-one ring. Unlike in that ring, the producer commits a record
+ * by moving the tail after writing it, so the consumer need not zero the memory.
  *
  * @hot
  */
@@ -96,7 +96,7 @@ export class OneToOneRingBuffer {
   }
 
   /**
-   * Delivers at most `limit` messages. If the handler throws, its message is consumed. For the consumer.
+   * Delivers at most `limit` messages. If the handler throws, the message still counts as consumed. For the consumer.
    *
    * @returns number of messages delivered.
    * @throws AeronError RING_BUFFER_CORRUPT if a record is invalid.

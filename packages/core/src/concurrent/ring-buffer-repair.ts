@@ -42,7 +42,7 @@ export function throwCorruptPosition(name: string, position: number): never {
  *          [0  0  0  0 ][length ...]         claimed, but its length was not written yet: ends at the next record
  *
  * @returns whether there was a claim.
- * @throws AeronError RING_BUFFER_CORRUPT if its length is invalid. Everything up to the tail is padding then.
+ * @throws AeronError RING_BUFFER_CORRUPT if the claim's length is invalid. Everything up to the tail is padding then.
  */
 export function unblockRing(buffer: AtomicBuffer, capacity: number, head: number, tail: number): boolean {
   if (head === tail) {
@@ -85,7 +85,7 @@ function unblockUnmarked(buffer: AtomicBuffer, headIndex: number, limit: number,
     return false; // No record follows the claim yet, so its end is unknown until a producer claims the next record.
   }
   // Check the range again, backwards. The producer may have been alive and written its length during the scan, and then
-  // `next` may point into its message.
+  // `next` may point into the middle of the producer's message.
   for (let i = next - RECORD_ALIGNMENT; i >= headIndex; i -= RECORD_ALIGNMENT) {
     if (buffer.getInt32Volatile(i) !== 0) {
       return false;

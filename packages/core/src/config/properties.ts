@@ -8,7 +8,7 @@ const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f
 
 /**
  * Parses lines of the form `name=value` or `name:value`. Lines that start with `#` or `!` are comments. A backslash at
- * the end of a line continues it on the next line, without the leading spaces there. Java's escapes are replaced (`\t`,
+ * the end of a line joins the next line to it, without that line's leading spaces. Java's escapes are replaced (`\t`,
  * `\\`, `\:`, `\u` with four hex digits). If a name occurs twice, the last value wins. An empty value is kept, and
  * unsets the setting.
  *
@@ -30,8 +30,8 @@ export function parseProperties(text: string, source = 'properties'): Record<str
 /**
  * Splits a string of the form `name=value`.
  *
- * @param decode undoes the escapes in name and value. By default nothing is undone, because on a command line a
- * backslash is part of a Windows path. Only files have escapes.
+ * @param decode replaces the escape sequences in name and value. By default nothing is replaced, because on a command
+ * line a backslash is part of a Windows path. Only files have escapes.
  * @returns undefined if there is no name or no separator.
  */
 export function splitPair(line: string, decode = (text: string) => text): [name: string, value: string] | undefined {
@@ -53,7 +53,7 @@ function logicalLines(text: string): LogicalLine[] {
     const content = physical.trimStart();
     const isComment = content.startsWith('#') || content.startsWith('!');
     // Empty lines and comments are skipped even within a continued value, as in Aeron's C parser. The Java parser
-    // treats such a comment as part of the value.
+    // treats a comment in that position as part of the value.
     if (content === '' || isComment) {
       continue;
     }

@@ -97,7 +97,8 @@ export function resolveSettings<T extends SettingsTable>(
 }
 
 /**
- * Separates the injected dependencies from the settings, and validates them. Undefined dependencies are left out.
+ * Separates the injected dependencies from the settings, and validates the dependencies. Undefined dependencies are
+ * left out.
  *
  * @throws AeronError INVALID_ARGUMENT for a bad dependency; ConfigurationError for an unknown option.
  */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The kinds of settings: duration, size, integer, version, decimal, int64, boolean, text, choice and list. Each
- * function creates a `Setting` from its properties. It throws if the default is invalid, so a mistake shows as soon as
- * the module is loaded.
+ * function creates a `Setting` from an object of options. The function throws if the default is invalid, so a mistake
+ * shows as soon as the module is loaded.
  */
 import {
   DURATION_FORMS,
@@ -91,7 +91,7 @@ interface IntegerInfo extends Info<number> {
   readonly check?: (value: number) => string | undefined;
 }
 
-/** A whole number. It can be negative if `min` allows it. */
+/** A whole number. The number can be negative if `min` allows that. */
 export function integer<const S extends IntegerInfo>(info: S): Setting<Unless<S, number>, number> {
   return quantity(info, parseInteger, {
     kind: 'integer',
@@ -111,8 +111,8 @@ function parseInteger(text: string): number | undefined {
 }
 
 /**
- * A version such as `1.0.1`. Its value is major * 65536 + minor * 256 + patch. That number is accepted too, because
- * Java Aeron knows no other form.
+ * A version such as `1.0.1`. The resolved value is major * 65536 + minor * 256 + patch. That number is accepted too,
+ * because Java Aeron knows no other form.
  */
 export function semanticVersion<const S extends Info<string>>(info: S): Setting<Unless<S, number>, number | string> {
   return quantity(info, parseVersion, {

@@ -24,7 +24,10 @@ export function helpText(tables: readonly SettingsTable[], listsAll: boolean): s
   return Array.from(groups, ([title, lines]) => [`${title}:`, ...lines].join('\n')).join('\n\n');
 }
 
-/** Formats settings as a Markdown table. It shows an environment variable only if its name is not the derived one. */
+/**
+ * Formats settings as a Markdown table. An environment variable is shown only if its name can't be derived from the
+ * property name.
+ */
 export function settingsMarkdown(rows: SettingRows): string {
   return [
     '| option | property | default | bounds | meaning |',
