@@ -106,7 +106,7 @@ function rotateExclusive(log: PublicationLog): void {
   log.termId = nextTermId;
   log.termOffset = 0;
   log.termBeginPosition += log.termLength;
-  closeWindow(log); // the cached flow-control window applies only to the previous term
+  closeWindow(log); // the cached window is valid only for the previous term
   rotateLogExclusive(log.metadata, nextTermCount, nextTermId);
 }
 

@@ -160,7 +160,7 @@ function preTouchPages(buffer: AtomicBuffer, filePageSize: number, isReadOnly: b
     if (isReadOnly) {
       Atomics.load(buffer.int32, offset >> 2); // the compiler could remove a plain load whose result is not used
     } else {
-      buffer.compareAndSetInt32(offset, 0, 0); // stores 0 only if the value is already 0, so concurrent writers are safe
+      buffer.compareAndSetInt32(offset, 0, 0); // replaces only 0 by 0, so other writers are safe
     }
   }
 }

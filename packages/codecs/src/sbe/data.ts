@@ -32,7 +32,7 @@ const MAX_LENGTH: Readonly<Record<DataLength, number>> = {
 /**
  * Finds the end of length-prefixed data.
  *
- * @param nothing.
+ * @param offset of the length prefix in the buffer.
  * @param limit end of the message in the buffer.
  * @returns offset in the buffer, or -1 if the data does not end before `limit`.
  */

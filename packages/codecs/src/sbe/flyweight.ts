@@ -62,7 +62,8 @@ export interface SbeFlyweight {
 /**
  * Formats a wrapped message as `Name{field=value …}`. For a malformed message, the problem replaces the fields.
  *
- * @param layout is needed if `toObject` rejects invalid values, because the text must show those too.
+ * @param layout required if the message's `toObject` throws for invalid values, because the text must show invalid
+ * values too.
  */
 export function describeMessage(name: string, message: SbeFlyweight, layout?: SbeLayout): string {
   const problem = message.validate(message.buffer.capacity - message.messageStart);

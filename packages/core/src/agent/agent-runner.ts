@@ -165,8 +165,8 @@ export class AgentRunner {
         return decision;
       }
       if (pass === 1) {
-        // The clock is first read after the first duty cycle. The slice of an idle agent ends before this line, and so
-        // saves the call.
+        // Read the clock only after the first duty cycle. An idle agent returns before this line, so it never pays for
+        // the read.
         startNs = clock.nanoTime();
       } else if (pass % PASSES_PER_CLOCK_READ === 0 && clock.nanoTime() - startNs >= SLICE_NS) {
         break;

@@ -134,7 +134,7 @@ export class Job {
     this.inner = options.inner;
   }
 
-  /** Requests a run as soon as possible. Only the schedule passes `state`. */
+  /** Requests a run as soon as possible. The argument `state` is only for the schedule's own use. */
   wake(state = DUE): void {
     this.isWokenBySweep = false;
     for (let job: Job | undefined = this; job !== undefined && job.state < state; ) {
@@ -505,7 +505,8 @@ export class Schedule implements JobWork {
     if (watches?.isWoken === true) {
       watches.isScanDue = true;
       if (watches.probe !== undefined && nowNs >= this.#probeNs) {
-        // The next probe is allowed after only half the interval, because a timer of the event loop can fire early.
+        // Allow the next periodic check (`probe`) after half its interval already, because a timer of the event loop
+        // can fire early.
         this.#probeNs = nowNs + watches.probe.intervalNs / 2;
         watches.probe.check();
       }

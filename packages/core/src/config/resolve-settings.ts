@@ -147,7 +147,10 @@ function throwIfInvalid(problems: readonly MessageText[]): void {
 interface FoundValue {
   readonly input: unknown;
   readonly name: string;
-  /** The source of the value, in parentheses, for the error message. Empty if the name makes that clear. */
+  /**
+   * The source of the value, in parentheses, for the error message. Empty if the setting's name already shows the
+   * source.
+   */
   readonly origin: string;
 }
 

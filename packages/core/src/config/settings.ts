@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The types of settings tables. One row describes one setting; types, validation, help and documentation follow from it
- * (ADR 0004). The kinds of rows are in setting-kinds.ts.
+ * The types of settings tables. One row describes one setting; types, validation, help and documentation are derived
+ * from that row (ADR 0004). The kinds of rows are in setting-kinds.ts.
  */
 import type { MessageText } from '@aeron/base/internal';
 
@@ -24,8 +24,9 @@ export interface SettingInfo {
    */
   readonly isBasic?: boolean;
   /**
-   * Whether a property or variable beyond the bounds is replaced by the nearest bound, with a warning. Aeron's C driver
-   * does that, so existing configurations can contain such numbers. An option in code is still rejected.
+   * Whether an out-of-range value from a property or an environment variable is replaced by the nearest bound, with a
+   * warning. Aeron's C driver does that, so existing configurations can contain such numbers. An option in code is
+   * still rejected.
    */
   readonly isClamped?: boolean;
   /** One or two sentences for help and documentation. */
@@ -49,19 +50,19 @@ export interface Setting<V, I = V> extends SettingInfo {
   readonly defaultValue: V;
   /** Why the setting has no effect here. It is present only for those of Aeron's settings that are ignored. */
   readonly ignoredBecause?: string;
-  /** For an ignored setting, its default in Aeron. Setting it to that value gives no warning. */
+  /** For an ignored setting, its default in Aeron. Configuring that value gives no warning. */
   readonly aeronDefault?: string | undefined;
   /** Converts a string to a value. */
   parse(text: string): Parsed<V>;
   /** Converts an option, which can be a string, to a value. */
   accept(option: I | string): Parsed<V>;
-  /** Converts a value to a string that `parse` accepts; undefined if it is unset. */
+  /** Converts a value to a string that `parse` accepts; undefined if the setting is unset. */
   format(value: V): string | undefined;
 }
 
 /**
- * A value, or the problem with the input. The problem follows `name=value: ` in error messages. If the setting is
- * clamped, `bound` is the value to use instead.
+ * The result of parsing: a value, or a description of the problem with the input. The problem follows `name=value: ` in
+ * error messages. If the setting is clamped, `bound` is the value to use instead.
  */
 export type Parsed<V> =
   | { readonly value: V; readonly problem?: undefined }

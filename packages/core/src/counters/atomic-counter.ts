@@ -18,7 +18,7 @@ import { counterOffset } from './counters-descriptor.ts';
 
 const current = new Int64Cell();
 
-/** The allocator of an AtomicCounter. It frees the counter and changes its label. */
+/** The allocator of an AtomicCounter. The allocator frees the counter and changes its label. */
 export interface CounterOwner {
   free(counterId: number): void;
   appendToLabel(counterId: number, suffix: string): void;
@@ -34,7 +34,7 @@ export class AtomicCounter {
 
   /**
    * @param values the buffer with the values of all counters.
-   * @param owner frees the counter when it is closed. Without an owner, closing does not change the memory.
+   * @param owner frees the counter when the counter is closed. Without an owner, closing does not change the memory.
    */
   constructor(values: AtomicBuffer, counterId: number, owner?: CounterOwner) {
     this.id = counterId;
@@ -100,7 +100,9 @@ export class AtomicCounter {
     storeInt64ReleaseCell(this.buffer, this.offset >> 3, current);
   }
 
-  /** Reads the value without memory ordering. Use it in the single writer, or where a stale value does no harm. */
+  /**
+   * Reads the value without memory ordering. Use this method in the single writer, or where a stale value does no harm.
+   */
   getPlain(): number {
     return loadInt64(this.buffer, this.offset >> 3);
   }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Allocates and frees counters. Used by one thread; others read the same memory. The id of a freed counter is not
- * reused for a while, so that readers which still have the id do not see the value of another counter.
+ * Allocates and frees counters. Only one thread uses the manager; other threads and processes read the same memory. The
+ * id of a freed counter is not reused for a while, so that readers which still have the id do not see the value of
+ * another counter.
  *
  * @source agrona/CountersManager
  */
@@ -48,7 +49,10 @@ export class CountersManager extends CountersReader {
   private readonly freeList: number[] = [];
   private highWaterMarkId = -1;
 
-  /** @param metadata the metadata buffer. It and `values` must be zeroed. See CountersReader for their lengths. */
+  /**
+   * @param metadata the metadata buffer. Both this buffer and `values` must be zeroed. See CountersReader for their
+   * lengths.
+   */
   constructor(metadata: AtomicBuffer, values: AtomicBuffer, options: CountersManagerOptions) {
     super(metadata, values);
     this.epochClock = options.epochClock;
@@ -183,8 +187,8 @@ export class CountersManager extends CountersReader {
     return counterId;
   }
 
-  // Puts the id of a failed allocation at the front of the free list, so that it is used next. Otherwise its record
-  // could stay unused. Readers stop at the first unused record, and would miss all counters with higher ids.
+  // Puts the id of a failed allocation at the front of the free list, so that the id is used next. Otherwise the record
+  // of that id could stay unused. Readers stop at the first unused record, and would miss all counters with higher ids.
   private releaseId(counterId: number): void {
     const offset = counterMetadataOffset(counterId);
     this.metaDataBuffer.setMemory(offset + COUNTER_KEY_OFFSET, MAX_COUNTER_KEY_LENGTH, 0);

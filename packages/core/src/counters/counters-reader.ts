@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads counters, even while another process changes them. It can be used in any thread. A length that is read from the
- * shared memory is clamped to the size of a record.
+ * Reads counters, even while another process changes them. The reader can be used in any thread. A length that is read
+ * from the shared memory is clamped to the size of a record.
  *
  * @source agrona/CountersReader
  */
@@ -182,7 +182,10 @@ export class CountersReader {
     return this.metaDataBuffer.getInt32(this.metadataOffsetOf(counterId) + COUNTER_TYPE_ID_OFFSET);
   }
 
-  /** The time in epoch ms from which the id can be reused. It is the largest int64 while the counter is allocated. */
+  /**
+   * The time in epoch ms from which the id can be reused. The value is the largest int64 while the counter is
+   * allocated.
+   */
   getFreeForReuseDeadlineMs(counterId: number): number {
     return this.metaDataBuffer.getInt64(this.metadataOffsetOf(counterId) + COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET);
   }

@@ -7,13 +7,14 @@ import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import type { OpenFile, Platform } from '../platform/platform.ts';
 
 // The errors of a process in shared memory, where tools can read them, even after the process has died. Each distinct
-// error has one record; further occurrences are counted. Errors are the same if name, message and stack are equal, also
-// those of their causes.
+// error has one record; further occurrences are counted. Two errors are the same if they, and their causes, have equal
+// names, messages and stacks.
 //
 //     record, aligned to 8:  +0 i32 length including this header, 0 after the last record   +4 i32 observation count
 //                            +8 i64 last, +16 i64 first observation (epoch ms)              +24 UTF-8 text
 //
-// Each thread has its own instance. Instances over the same memory record the same error once each.
+// Each thread has its own instance. If several instances share the memory, each writes its own record for the same
+// error.
 //
 // @source agrona/DistinctErrorLog
 
@@ -144,7 +145,7 @@ export interface DistinctError {
   readonly observationCount: number;
   readonly firstObservationMs: number;
   readonly lastObservationMs: number;
-  /** The error with its stack traces. The text comes unchecked from shared memory, so make it printable first. */
+  /** The error with its stack traces. The text comes unchecked from shared memory, so sanitize it before printing. */
   readonly text: string;
 }
 
@@ -184,7 +185,7 @@ export function printableError(text: string): string {
 /**
  * Returns the path of the file to which errors are saved.
  *
- * @param prefix the path of a directory or of a mark file. The time and `-error.log` are appended to it.
+ * @param prefix the path of a directory or of a mark file. The time and `-error.log` are appended to this path.
  * @param epochMs the current time.
  */
 export function savedErrorsPath(prefix: string, epochMs: number): string {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Safe access to a counter that another agent or process owns and may free at any time. The driver reuses the id of a
- * freed counter, but not within the first second. Checking the counter shortly before each write is therefore enough to
- * never overwrite another counter. For a read, the check comes after the read. See
+ * freed counter, but not within the first second. Checking the counter shortly before each write therefore ensures that
+ * no other counter is overwritten. For a read, the check comes after the read. See
  * docs/internals/transport.md#files-and-processes.
  */
 import { fenceBeforeAcquire, storeInt32Release } from '../buffer/memory-order.ts';
@@ -37,9 +37,9 @@ export function counterReference(counters: CountersReader, counterId: number): C
 /**
  * Reads several fields of a counter, and makes sure that they all belong to the same counter.
  *
- * @param read a function that checks that this is the wanted counter, and copies the fields that it needs. It may see a
- * cleared key, or the fields of two different counters. Its result is then dropped, so it must not act on what it
- * reads.
+ * @param read a function that checks that this is the wanted counter, and copies the fields that it needs. The function
+ * may see a cleared key, or the fields of two different counters. Its result is then dropped, so the function must have
+ * no side effects.
  * @returns the result of `read`, or undefined unless the id belonged to one counter for the whole time.
  */
 export function readCounter<T>(
@@ -142,12 +142,12 @@ export class GuardedCounter {
   }
 
   /**
-   * Reads the value with acquire order. After the counter was freed, this returns its last value. Once the id belongs
-   * to another counter, it returns undefined.
+   * Reads the value with acquire order. After the counter was freed, this method returns the counter's last value. Once
+   * the id belongs to another counter, the result is undefined.
    */
   get(): number | undefined {
     const value = this.#counter.get();
-    // Checked after the read: when an id is reused, its registration id changes before its value.
+    // Checked after the read: when an id is reused, the registration id changes before the value does.
     return this.#counters.getCounterRegistrationId(this.#reference.counterId) === this.#reference.registrationId
       ? value
       : undefined;
@@ -177,7 +177,7 @@ export class GuardedCounter {
 
   /**
    * Stores only the low word if the high word is unchanged, which is the usual case. `AtomicCounter.set` is slower,
-   * because it waits for the cache line that readers hold.
+   * because that method stalls until it gets the cache line back from the readers' cores.
    */
   #store(value: number): void {
     const highWord = Math.floor(value / 2 ** 32);

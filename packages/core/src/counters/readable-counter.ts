@@ -44,7 +44,7 @@ export class ReadableCounter {
     this.offset = counterOffset(counterId);
   }
 
-  /** The value with acquire order: everything that the writer stored before it is visible. */
+  /** The value with acquire order: everything that the writer stored before the value is visible. */
   get(): number {
     return this.values.getInt64Volatile(this.offset);
   }

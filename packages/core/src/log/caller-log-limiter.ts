@@ -5,7 +5,8 @@
  */
 const MAX_LOGS_PER_CALLER = 20;
 /**
- * Once all callers together have logged this many messages in a second, each caller is limited to one in that second.
+ * Once all callers together have logged this many messages in a second, each caller is limited to one message for that
+ * second.
  */
 const THROTTLE_THRESHOLD = 100;
 const MAX_LOGS_PER_SECOND = 1000;

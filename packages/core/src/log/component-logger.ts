@@ -39,17 +39,20 @@ export function droppedLogMessage(count: number, timeMs: number): LogMessage {
   return { timeMs, level: 'warn', code: 'LOG_DROPPED', component: 'log', message, fields: { count } };
 }
 
-/** Omits the log messages for errors, for an owner whose `errorHandler` reports them. */
+/**
+ * Wraps a logger so that it omits the log messages for errors. Use the wrapper if an `errorHandler` already reports the
+ * errors.
+ */
 export function withoutErrors(logger: Logger): Logger {
   return loggerFromSink((record) => record.errorName ?? dispatchLogMessage(logger, record));
 }
 
 /**
- * Creates the log messages of one component, and never throws. It is also a `Logger` for the parts that the component
- * launches, whose messages get its member id.
+ * Creates the log messages of one component, and never throws. It also serves as the `Logger` of the subcomponents that
+ * the component launches, and adds the component's member id to their messages.
  */
 export class ComponentLogger implements Logger {
-  /** Set by the component, or taken from the log messages of its parts. */
+  /** Set by the component, or taken from the log messages of its subcomponents. */
   memberId: number | undefined;
   readonly #component: string;
   readonly #target: Logger;
@@ -98,7 +101,10 @@ export class ComponentLogger implements Logger {
     return () => Math.round((this.#clock.nanoTime() - startNs) / 1e6);
   }
 
-  /** Returns a server's error handler. It logs errors too, unless the user passed an `errorHandler` but no `logger`. */
+  /**
+   * Returns a server's error handler. The handler also logs the errors, unless the user passed an `errorHandler` but no
+   * `logger`.
+   */
   errorHandlerFor(options: {
     readonly logger?: Logger | undefined;
     readonly errorHandler?: ((error: Error) => void) | undefined;
@@ -134,7 +140,10 @@ export class ComponentLogger implements Logger {
     this.#dispatch(record, 1);
   }
 
-  /** Deduplicates only this logger's messages. Those of its parts were deduplicated by their own loggers. */
+  /**
+   * Deduplicates only this logger's messages. The messages of subcomponents were already deduplicated by their own
+   * loggers.
+   */
   #deduplicate(record: LogMessage): void {
     for (const each of this.#repeats.deduplicate(record, this.#clock.nanoTime())) {
       this.write(each);
@@ -146,7 +155,8 @@ export class ComponentLogger implements Logger {
       this.#droppedCount += count;
     };
     try {
-      // A logger with async methods rejects instead of throwing, which would crash the process.
+      // A logger with async methods returns a rejected promise instead of throwing, and an unhandled rejection would
+      // crash the process.
       (dispatchLogMessage(this.#target, { ...record, memberId: this.memberId }) as Promise<void> | undefined)?.catch?.(
         onLost,
       );

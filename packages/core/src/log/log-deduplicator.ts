@@ -1,15 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Deduplicates warnings and errors, so that a persistent fault can't flood the log. Messages count as duplicates if
- * they differ only in measurements, such as a position or a duration. An id, a name or an address makes them distinct,
- * so the messages about one peer or caller never hide those about another.
+ * they differ only in numeric fields, such as a position or a duration. A different id, name or address makes messages
+ * distinct, so the messages about one peer or caller never hide those about another.
  */
 import type { LogMessage } from '@aeron/base/internal';
 
 const PERIOD_NS = 60e9;
-/** This many duplicates are written in each period, so that a reader sees their frequency. */
+/**
+ * This many duplicates of a message are still written in each deduplication period, so that a reader sees their
+ * frequency.
+ */
 const REPEATS_PER_PERIOD = 3;
-/** The maximum number of distinct messages that are tracked. Beyond it, the oldest period ends early. */
+/**
+ * The maximum number of distinct messages that are tracked. Above this number, the oldest deduplication period ends
+ * early.
+ */
 const MAX_KIND_COUNT = 256;
 
 interface Period {
@@ -23,7 +29,8 @@ export class LogDeduplicator {
   readonly #periods = new Map<string, Period>();
 
   /**
-   * Returns the messages to write now: summaries of the periods that have ended, and `record` unless it is suppressed.
+   * Returns the messages to write now: summaries of the deduplication periods that have ended, and `record` unless it
+   * is suppressed.
    */
   deduplicate(record: LogMessage, nowNs: number): LogMessage[] {
     const records: LogMessage[] = [];
@@ -56,7 +63,8 @@ function endsPeriod({ code, fields }: LogMessage, repeated: LogMessage): boolean
 }
 
 /**
- * Returns a message's text without its measurements. Ids stay, except `correlationId`, which differs for each attempt.
+ * Returns a message's text without its numeric fields, such as positions and durations. Ids are retained, except
+ * `correlationId`, which differs for each attempt.
  */
 function deduplicationKey({ code, message, fields }: LogMessage): string {
   return Object.entries(fields)

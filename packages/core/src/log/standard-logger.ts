@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The logger of the Aeron commands, and the default of all servers. It is not pino, whose destination retries
- * indefinitely when it flushes into a blocked pipe, so that the process can't exit.
+ * The logger of the Aeron commands, and the default of all servers. It does not use pino, because pino retries
+ * indefinitely when flushing into a blocked pipe, and the process then can't exit.
  */
 import {
   formatLogMessage,

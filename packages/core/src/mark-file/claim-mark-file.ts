@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Makes this process the owner of a server's directory: that of an archive, or of a member or service of a cluster.
- * Fails if another process owns it. The last owner is known to be dead, and the file can be claimed, if
+ * Fails if another process owns the directory. The last owner is known to be dead, and the mark file can be claimed, if
+ * any of these holds:
  *
  *  - it exited cleanly, or its last heartbeat is older than the liveness timeout;
- *  - it held the lock of the file, which is free now, and the machine was not restarted since;
+ *  - it held the file lock, that lock is free now, and the machine was not restarted since;
  *  - it sent no heartbeat during a wait of the liveness timeout. This covers owners in other containers and on
  *    other machines, whose process ids mean nothing here, and owners whose clock was ahead.
  *
@@ -37,9 +38,10 @@ export interface MarkFileOptions extends SaveErrorsOptions {
   /** Writes the message header at the start of the file, and nothing else. */
   readonly writeMessageHeader: (buffer: AtomicBuffer) => void;
   /**
-   * Checks an existing file before it is changed. The file's version is 0 if the server's first start was interrupted.
+   * Checks an existing file before the claim changes the file. The file's version is 0 if the server's first start was
+   * interrupted.
    *
-   * @returns the layout of the file if that is an old layout. The file is then converted.
+   * @returns the layout of the file if the file has an old layout. The file is then converted.
    * @throws Error if this release can't use the file.
    */
   readonly checkExisting?: (buffer: AtomicBuffer) => MarkFileLayout | undefined;
@@ -63,8 +65,8 @@ export type MarkFilePlatform = Pick<Platform, 'clock' | 'files' | 'mapper' | 'ho
  * Claims the mark file, which is created if needed. Waits up to the liveness timeout if it is not known whether the
  * last owner is alive.
  *
- * The caller writes the rest of the header, completes its start and calls `signalReady`. If the start fails it must
- * call `close`, or the next start may have to wait; `startWithMarkFile` does that.
+ * The caller writes the rest of the header, completes its start and calls `signalReady`. If the start fails, the caller
+ * must call `close`, or the next start may have to wait; `startWithMarkFile` does that.
  *
  * @throws AeronError ACTIVE_MARK_FILE if another process owns the file; FILE_ACCESS, STORAGE_SPACE or MAPPING; the
  * signal's reason; what `checkExisting` throws.
@@ -139,7 +141,7 @@ interface Claim {
 
 /**
  * Extends the file to the length in the options.
- * @returns whether its error log can be written without running out of disk space.
+ * @returns whether the file's error log can be written without running out of disk space.
  */
 function reserve(file: OpenFile, { path, layout, length }: MarkFileOptions): boolean {
   try {
@@ -263,7 +265,8 @@ export async function awaitClaim(
     }
     await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve, true));
   }
-  // Java Aeron does not update its timestamp while it starts, so only its process id shows whether it is alive.
+  // Java Aeron does not update its timestamp while it starts, so only the process id shows whether such an owner is
+  // alive.
   if (header.isStartingElsewhere && header.pid !== host.pid && host.isProcessAlive(header.pid)) {
     throw activeMarkFileError(path, withFields`another process is starting: pid=${header.pid}`);
   }

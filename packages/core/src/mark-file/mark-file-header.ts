@@ -25,8 +25,8 @@ export interface MarkFileLayout {
   /** Process id, int64. */
   readonly pid: number;
   /**
-   * The offset of the marker that shows that the owner has locked the file. It takes 8 bytes that Java Aeron doesn't
-   * use.
+   * The offset of the marker that shows that the owner has locked the file. The marker takes 8 bytes that Java Aeron
+   * doesn't use.
    */
   readonly lockMark: number;
   /** The distinct error log, up to the end of the file. */
@@ -103,8 +103,9 @@ export class MarkFileHeader {
   }
 
   /**
-   * Whether the owner that the header names has locked the file within this lock scope. If another implementation
-   * claims the file, it changes the owner's fields, and the stored mark no longer matches them.
+   * Whether the owner that the header names has locked the file within this lock scope. A lock scope identifies a
+   * kernel (see `lockScopeOf`). If another implementation claims the file, that claim changes the owner's fields, and
+   * the stored mark no longer matches them.
    */
   isLockMarked(lockScope: string): boolean {
     return (

@@ -51,7 +51,7 @@ export class MarkFile {
   }
 
   /**
-   * Updates the activity timestamp. Call it every second, also during a long start.
+   * Updates the activity timestamp. Call this method every second, also during a long start.
    *
    * @throws AgentTerminationError if the mark file was removed. A second owner could then claim the directory, and
    * anything written to the removed file is lost.
@@ -74,8 +74,8 @@ export class MarkFile {
   }
 
   /**
-   * Releases the directory. Call it last, after everything in the directory was closed, or when the start has failed.
-   * Also called when the thread exits. Idempotent.
+   * Releases the directory. Call this method last, after everything in the directory was closed, or when the start has
+   * failed. Also called when the thread exits. Idempotent.
    */
   close(): void {
     if (this.#isClosed) {
@@ -97,8 +97,8 @@ export class MarkFile {
 }
 
 /**
- * Deletes the mark file after a failed first start. The file has no version yet. If it stayed, other implementations
- * would wait for a version to appear in it.
+ * Deletes the mark file after a failed first start. The file has no version yet. If the file stayed, other
+ * implementations would wait for a version to be written.
  */
 export function deleteUnfinished(files: Files, file: OpenFile): void {
   try {
@@ -111,13 +111,13 @@ export function deleteUnfinished(files: Files, file: OpenFile): void {
 }
 
 // A mark file may be in a different directory from the server's files, for example in shared memory. A link file in the
-// server's directory then tells tools where it is.
+// server's directory then tells tools where the mark file is.
 //
 // @source agrona/MarkFile (ensureMarkFileLink), aeron-archive/ArchiveMarkFile, aeron-cluster/ClusterMarkFile
 
 /**
- * Writes the link file, which points to `markDirectory`. If that is the same as `directory`, no link is needed, and the
- * link file is deleted.
+ * Writes the link file, which points to `markDirectory`. If `markDirectory` is the same as `directory`, no link is
+ * needed, and the link file is deleted.
  */
 export function updateMarkFileLink(files: Files, linkPath: string, directory: string, markDirectory: string): void {
   const target = files.canonical(markDirectory);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The rule for age-based deletion. A machine can't distinguish a long downtime from a skewed clock, so after either it
- * delays deletion to let its time service, or an operator, correct the clock.
+ * The rule for age-based deletion. A machine can't distinguish a long downtime from a skewed clock, so in both cases
+ * deletion is delayed. That gives the time service or an operator the chance to correct the clock.
  */
 
 /** A gap between two observations of the clock counts as a large clock step if it is longer than this. */

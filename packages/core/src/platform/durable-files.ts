@@ -60,8 +60,8 @@ export function startFileSync(files: Files, path: string, includesMetadata = fal
 }
 
 /**
- * Syncs a directory's ancestors. They may be new, and a power failure could remove an unsynced directory with its
- * content.
+ * Syncs a directory's ancestors. The ancestors may be newly created, and a power failure could remove an unsynced
+ * directory with its content.
  */
 export function syncParentDirectories(files: Files, directory: string): void {
   Array.from(syncEachParentDirectory(files, directory));

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Divides the memory limit of a container. Files in `/dev/shm` count against it, however large that file system is. */
+/**
+ * Divides the memory limit of a container. Files in `/dev/shm` count against that limit, regardless of the size of that
+ * file system.
+ */
 
 /**
  * The fraction of the memory limit that shared memory may use. The rest is left for the JavaScript heap, whose maximum

@@ -9,7 +9,7 @@ import type { Files } from './platform.ts';
 
 /**
  * The errors for which this check skips a file. The code that reads the file later reports the problem or repairs the
- * file, and it checks the format headers again.
+ * file, and also checks the format headers again.
  */
 const UNREADABLE_CODES: ReadonlySet<unknown> = new Set(['ENOENT', 'ENOTDIR', 'EISDIR', 'EIO', 'EACCES', 'EPERM']);
 

@@ -49,8 +49,8 @@ export interface OpenFile {
   /** The length of the file in bytes. */
   length(): number;
   /**
-   * Number of names (hard links) of the file. 0 means that it was deleted, or replaced by a rename, while open. Windows
-   * may not report it.
+   * Number of names (hard links) of the file. 0 means that the file was deleted, or replaced by a rename, while open.
+   * Windows may not report this count.
    */
   linkCount(): number;
   /**
@@ -69,7 +69,7 @@ export interface OpenFile {
   readonly areHolesExact: boolean;
   /**
    * Asks the operating system to evict the file's cached pages, except dirty ones. On ext4, reserved space counts as a
-   * hole only while it is not cached. Does nothing where there is no such call.
+   * hole only while that space is not cached. Does nothing where there is no such call.
    */
   dropCache(): void;
   /** Reads into `target`. @returns the bytes read, which are fewer than `length` only at the end of the file. */
@@ -83,11 +83,11 @@ export interface OpenFile {
   truncate(length: number): void;
   /**
    * Reserves disk space for the first `length` bytes, so that writing them later can't fail with ENOSPC. A shorter file
-   * is extended with zeros, a longer one keeps its length. If it fails, the length is as before. Where the file system
-   * can't reserve space in an existing part of the file, only the new part is covered. That part is then written with
-   * zeros, so it is not a hole.
+   * is extended with zeros, a longer one keeps its length. If the call fails, the length is unchanged. Where the file
+   * system can't reserve space in an existing part of the file, only the new part is reserved. That part is then
+   * written with zeros, so it is not a hole.
    *
-   * @param reservedLength the bytes at the start that an earlier call reserved. Skipping them saves time.
+   * @param reservedLength the bytes at the start that an earlier call reserved. Skipping those bytes saves time.
    */
   allocate(length: number, reservedLength?: number): void;
   /** Returns once content and length are on the disk. Enough to read the file back after a power failure. */
@@ -119,9 +119,9 @@ export interface OpenFile {
 }
 
 /**
- * A sync that runs in the background. If it fails, data that was written earlier may never reach the disk. This is true
- * even if the data can still be read, and even if a later sync succeeds. So write the data again, or stop using the
- * file.
+ * A sync that runs in the background. If the sync fails, data that was written earlier may never reach the disk. This
+ * is true even if the data can still be read, and even if a later sync succeeds. So write the data again, or stop using
+ * the file.
  */
 export interface FileSync {
   readonly state: 'pending' | 'done' | 'failed';
@@ -149,8 +149,8 @@ export interface Files {
   /** Deletes a file. On Windows, this fails with EPERM if a process has mapped the file. */
   deleteFile(path: string): void;
   /**
-   * As `deleteFile`, without blocking the thread: freeing the pages of a large file takes many milliseconds. It counts
-   * as a pending sync.
+   * As `deleteFile`, without blocking the thread: freeing the pages of a large file takes many milliseconds. The
+   * deletion counts as a pending sync.
    */
   startDelete(path: string): FileSync;
   /** Deletes a directory with everything in it. A no-op if it does not exist. */
@@ -200,8 +200,8 @@ export interface MappedFile {
   /** Writes modified pages to the disk. */
   sync(): void;
   /**
-   * Releases whole pages of a writable mapping to the file system. They then read as zeros in all processes, and take
-   * space again when they are touched. They must not be written during the call.
+   * Releases whole pages of a writable mapping to the file system. The pages then read as zeros in all processes, and
+   * take space again when they are touched. The pages must not be written during the call.
    *
    * @param offset in the region. Like `length`, a multiple of the page size.
    * @returns false if the platform or the file system has no holes.
@@ -325,7 +325,7 @@ export const UNBOUNDED_BURST = 0x40000000;
 /** A non-blocking datagram socket. */
 export interface DatagramSocket {
   /**
-   * `opening` until the socket is bound, which takes one event loop iteration with dgram. See `error` if it has
+   * `opening` until the socket is bound, which takes one event loop iteration with dgram. See `error` if the state is
    * `failed`.
    */
   readonly state: 'opening' | 'open' | 'failed' | 'closed';
@@ -355,8 +355,8 @@ export interface DatagramSocket {
    * Delivers at most `limit` datagrams. Several datagrams that a bulk receiver got as one coalesced message count as
    * one. If a poll stops below its limit and leaves datagrams behind, `onReadable` is called for them.
    *
-   * @param onBatch may take a coalesced message as a whole. If it does not, `handler` gets the datagrams one by one. A
-   * socket need not call `onBatch`.
+   * @param onBatch may take a coalesced message as a whole. If `onBatch` declines, `handler` gets the datagrams one by
+   * one. A socket need not call `onBatch`.
    * @returns number of bytes received.
    */
   poll(handler: DatagramHandler, context: number, limit: number, onBatch?: DatagramBatchHandler): number;
@@ -364,9 +364,9 @@ export interface DatagramSocket {
    * Sends one datagram to the connected address, or to `target`. The caller can reuse `source` afterwards.
    *
    * @returns number of bytes sent: `length`, or 0 if the socket can't send now or the peer refused the connection.
-   * Count that as a short send.
-   * @throws Error with `code` for a permanent problem (EMSGSIZE, EACCES, …). Some platforms report it late: then the
-   * next `send` throws it.
+   * Count a result of 0 as a short send.
+   * @throws Error with `code` for a permanent problem (EMSGSIZE, EACCES, …). Some platforms report the problem late,
+   * and then the next `send` throws.
    */
   send(source: Uint8Array, offset: number, length: number, target?: SocketAddress): number;
   /**
@@ -379,8 +379,8 @@ export interface DatagramSocket {
   sendBatch(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number;
   /**
    * Starts to connect the socket to another address. Never throws; see `isReconnecting` and `reconnectError` for the
-   * result. If it fails, the socket stays open, and sends to its previous address or to none. It can be reconnected
-   * again.
+   * result. If the reconnect fails, the socket stays open, and sends to its previous address or to none. `reconnect`
+   * may then be called again.
    */
   reconnect(target: SocketAddress): void;
   /**
@@ -473,7 +473,7 @@ export interface Threads {
    * Starts a worker thread.
    *
    * @param module absolute path or file URL of a script, which gets `data` in its ThreadContext.
-   * @param heapMiB the limit of the thread's heap. By default, it is that of the main thread.
+   * @param heapMiB the limit of the thread's heap. By default, the main thread's limit applies.
    */
   spawn(name: string, module: string, data: unknown, heapMiB?: number): ThreadHandle;
   /** Whether this thread may be blocked. False on a main thread, whose event loop belongs to the application. */
@@ -509,7 +509,7 @@ export interface Host {
   /** `linux`, `darwin`, `win32`, … */
   readonly operatingSystem: string;
   readonly hasSharedMemoryDirectory: boolean;
-  /** Whether `MappedFile.discard` can work here. A file system may still reject it. */
+  /** Whether `MappedFile.discard` can work here. A file system may still reject the call. */
   readonly canFreePages: boolean;
   /** Environment variables. */
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -528,7 +528,10 @@ export interface Host {
   readonly heapBytes: number;
   /** The memory limit of the cgroup, or else the memory of the machine, in bytes. */
   readonly memoryBytes: number;
-  /** Whether a process or thread with this id exists. Without `/proc`, it is true for every id of a worker thread. */
+  /**
+   * Whether a process or thread with this id exists. Without `/proc`, the result is true for every id of a worker
+   * thread.
+   */
   isProcessAlive(id: number): boolean;
   /**
    * Whether this is the `threadId` of a running thread of this process. Without `/proc`, only the main thread and
@@ -539,16 +542,16 @@ export interface Host {
   isDebugged(): boolean;
   /**
    * Calls `callback` when this thread exits: normally, by `process.exit`, or after an uncaught exception. The callback
-   * can't wait for anything. It is not called if the process is killed by a signal, or if this thread is terminated by
-   * another one.
+   * can't wait for anything. The callback is not called if the process is killed by a signal, or if this thread is
+   * terminated by another one.
    *
    * @returns a function that removes the callback.
    */
   onExit(callback: () => void): () => void;
   /**
-   * Calls `callback` when the event loop of this thread has nothing left to do. If the callback starts more work, it is
-   * called again when that work is done. This method is absent on platforms where a process does not exit when it runs
-   * out of work.
+   * Calls `callback` when the event loop of this thread has nothing left to do. If the callback starts more work, the
+   * callback is called again when that work is done. This method is absent on platforms where a process does not exit
+   * when it runs out of work.
    *
    * @returns a function that removes the callback.
    */
@@ -556,9 +559,9 @@ export interface Host {
   /** Starts to measure the calling thread. Absent in a simulation. */
   watchThread?(): ThreadWatch;
   /**
-   * Runs a function, and interrupts it after about this much CPU time. Each call starts a watchdog thread. An
-   * interrupted function runs no `finally` block, and on a busy machine it may be run again. So it must have no side
-   * effects. A simulation uses real time here, because code takes no virtual time.
+   * Runs a function, and interrupts it after about the given CPU time. Each call starts a watchdog thread. An
+   * interrupted function runs no `finally` block, and on a busy machine it may be run again. So the function must have
+   * no side effects. A simulation uses real time here, because code takes no virtual time.
    *
    * @returns undefined if the function was interrupted.
    */
@@ -616,7 +619,10 @@ export interface WakePipe {
   listen(listener: () => void): void;
   /** Sets whether listening keeps the process alive; default false. */
   setKeepAlive(keepAlive: boolean): void;
-  /** Lets another thread claim the wake pipe. This also happens when the thread exits. Idempotent. */
+  /**
+   * Releases the wake pipe, so that another thread can claim it. The pipe is also released when the thread exits.
+   * Idempotent.
+   */
   close(): void;
 }
 
@@ -663,7 +669,7 @@ export interface Aead {
   /**
    * Decrypts a message, and writes its `length - AEAD_TAG_LENGTH` bytes to the start of `target`.
    *
-   * @returns whether the message is authentic. If it is not, do not read the written bytes.
+   * @returns whether the message is authentic. If the message is not authentic, do not read the written bytes.
    */
   decrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array): boolean;
   /** Erases the key. Idempotent. */

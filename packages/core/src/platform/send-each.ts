@@ -23,8 +23,9 @@ export function sendEach(
 }
 
 /**
- * Sends one datagram of a batch, and returns whether the socket accepted it. Only an error of the first datagram is
- * thrown. An error of a later datagram is left to the next call, as with a system call for several datagrams.
+ * Sends one datagram of a batch, and returns whether the socket accepted the datagram. Only an error of the first
+ * datagram is thrown. An error of a later datagram is left to the next call, as with a system call for several
+ * datagrams.
  */
 function trySendOne(
   socket: Pick<DatagramSocket, 'send'>,

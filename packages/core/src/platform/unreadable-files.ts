@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Replaces the unreadable blocks of a file with filler bytes. An unreadable sector would make every start fail, and
- * would crash a process that maps it. Filler bytes are ordinary corruption, which the file's reader can repair.
+ * would crash a process that maps the file. Filler bytes are ordinary corruption, which the file's reader can repair.
  */
 import { type MessageText, withFields } from '@aeron/base/internal';
 import { parentDirectory, writeReplacement } from './durable-files.ts';
@@ -11,7 +11,9 @@ const BLOCK_LENGTH = 4096;
 const READ_LENGTH = 16 * BLOCK_LENGTH;
 /** A block counts as lost after this many failed reads in a row. */
 const READ_ATTEMPTS = 3;
-/** The byte that fills a lost block. It is not zero, because zeros would look like a part that was never written. */
+/**
+ * The byte that fills a lost block. The value is not zero, because zeros would look like a part that was never written.
+ */
 const FILLER_BYTE = 0xff;
 
 /**

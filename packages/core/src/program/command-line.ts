@@ -49,8 +49,8 @@ export interface CommandLineDefinition<T extends SettingsTable = SettingsTable> 
   /** Lines for the end of the help text. */
   readonly examples?: readonly string[];
   /**
-   * Whether `--help` lists the basic properties, and `--help-all` lists all properties. Set it for programs that are
-   * mostly configured by properties.
+   * Whether `--help` lists the basic properties, and `--help-all` lists all properties. Set this option for programs
+   * that are mostly configured by properties.
    */
   readonly listsProperties?: boolean;
   /** Settings of the servers that the program starts. Their properties are accepted and listed, too. */
@@ -235,9 +235,7 @@ function settingOption(
   return flags.endsWith('<duration>') ? option.argParser(requireUnit) : option;
 }
 
-/**
- * Rejects a duration without a unit. `--max-age 7` would mean 7 ns, which is unintended and would delete everything.
- */
+/** Rejects a duration without a unit. Otherwise `--max-age 7` would mean 7 ns, and would delete everything. */
 function requireUnit(text: string): string {
   if (/^\s*0*[1-9]\d*\s*$/.test(text)) {
     throw new InvalidArgumentError(`Expected ${DURATION_FORMS}.`);

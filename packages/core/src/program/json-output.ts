@@ -6,8 +6,8 @@ import { fieldsOf, type MessageText, plainText, printable, printableLines } from
  * Prints one result of a command.
  *
  * @param text the result for a human reader. It can have several lines.
- * @param info the object that `--json` prints instead of the text. Without it, that object has the fields of the
- * text, and the text as `message`.
+ * @param info the object that `--json` prints instead of the text. If `info` is omitted, `--json` prints the fields of
+ * `text`, plus the text itself as `message`.
  */
 export type Print = (text: MessageText, info?: object) => void;
 

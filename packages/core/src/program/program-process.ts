@@ -17,7 +17,7 @@ const PARENT_CHECK_INTERVAL_MS = 500;
 const OUTPUT_WAIT_MS = 2000;
 /**
  * A repeated signal within this time is ignored. Ctrl-C can arrive twice: from the terminal, which signals the whole
- * process group, and from a parent such as npm or `node --watch`, which forwards it.
+ * process group, and from a parent such as npm or `node --watch`, which forwards the signal.
  */
 const SIGNAL_DEBOUNCE_MS = 1000;
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
@@ -27,8 +27,8 @@ export type ProgramText = AsyncIterable<string> | Iterable<string>;
 
 /**
  * Handles SIGINT and SIGTERM. The first signal aborts `stopping`, so that the process shuts down gracefully. A further
- * signal exits immediately, unless it follows within a second. Windows has no graceful SIGTERM, so a parent process
- * with an IPC channel can send the message 'close' instead.
+ * signal exits the process immediately, unless that signal comes within a second of the first. Windows has no graceful
+ * SIGTERM, so a parent process with an IPC channel can send the message 'close' instead.
  *
  * @param onSignal gets the exit code for a command interrupted by this signal.
  */
@@ -37,8 +37,8 @@ export function stopOnSignals(stopping: AbortController, onSignal: (status: numb
   const enableForcedExit = (): void => {
     forcesExitOnRepeat = true;
   };
-  // Enable the forced exit from an immediate, which runs after pending signals are handled. If the shutdown blocks the
-  // event loop, the timer itself fires before them.
+  // Enable the forced exit in a `setImmediate` callback, which runs after pending signals are handled. The timer alone
+  // is not enough: if the shutdown blocks the event loop, the timer fires before those signals are handled.
   stopping.signal.addEventListener('abort', () =>
     realTime.setTimeout(() => realTime.setImmediate(enableForcedExit), SIGNAL_DEBOUNCE_MS).unref(),
   );
@@ -60,7 +60,7 @@ export function stopOnSignals(stopping: AbortController, onSignal: (status: numb
 }
 
 /**
- * If `npx` started this process through a shell, aborts `stopping` when it exits. npx passes SIGTERM only to the
+ * If `npx` started this process through a shell, aborts `stopping` when `npx` exits. `npx` passes SIGTERM only to the
  * shell, so a server would otherwise keep running unnoticed.
  */
 export function stopWithNpx(stopping: AbortController): void {
@@ -82,7 +82,10 @@ function stop(stopping: AbortController, cause: MessageText): void {
   stopping.abort(Object.assign(new DOMException(text, 'AbortError'), { fields }));
 }
 
-/** Exits the process if its output is stuck on a blocked pipe, which would keep it alive. Call after shutdown. */
+/**
+ * Exits the process if its output is stuck on a blocked pipe, because the pending output would keep the process alive.
+ * Call this function after shutdown.
+ */
 export function exitDespiteBlockedOutput(): void {
   const isBlocked = (): boolean => process.stdout.writableLength + process.stderr.writableLength > 0;
   realTime.setInterval(() => isBlocked() && process.exit(), OUTPUT_WAIT_MS).unref();
@@ -116,7 +119,8 @@ export function onOutputError(error: NodeJS.ErrnoException): never {
 export const USAGE_ADVICE = 'Run with --help for usage.';
 
 /**
- * Formats a usage error as two lines. They replace the full help text, in which the user would overlook the error.
+ * Formats a usage error as two lines. These lines replace the full help text, in which the user would overlook the
+ * error.
  *
  * @param problem message of the command-line library: `error: unknown option '--wtach'`, with a suggestion on the next
  * line.

@@ -24,8 +24,8 @@ export interface ProgramSettings {
 }
 
 /**
- * Sets a property. It also sets the matching environment variable, which would otherwise take precedence over the
- * property. An empty value unsets both. `name` can be the name of either.
+ * Sets a property. Also sets the matching environment variable, which would otherwise take precedence over the
+ * property. An empty value unsets both. `name` can be the name of the property or of the variable.
  */
 export function setProperty(settings: ProgramSettings, name: string, value: string): void {
   settings.environment[environmentNameOf(name)] = value === '' ? undefined : value;

@@ -7,7 +7,7 @@ const INTERVAL_NS = 2e9;
 const BYTES_PER_MIB = 1024 * 1024;
 
 export class Progress {
-  /** The total number of bytes processed. Callers use its growth to detect progress. */
+  /** The total number of bytes processed. Callers use the growth of this number to detect progress. */
   workLength = 0;
   readonly #clock: Clock;
   readonly #print: (line: string) => void;
@@ -54,7 +54,7 @@ export class Progress {
   };
 }
 
-/** Shows a progress line on the terminal, and keeps it out of the output that scripts read. */
+/** Shows a progress line on the terminal, and keeps that line out of the output that scripts read. */
 export function printOnTerminal(line: string): void {
   if (process.stderr.isTTY) {
     process.stderr.write(`${printable(line)}\n`);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The subject of a conformance suite: an implementation of the platform, with functions that differ between real and
- * simulated ones. The suites use jest's globals when they are called, not when they are imported.
+ * The subject of a conformance suite: an implementation of the platform, with helper functions that differ between the
+ * real and the simulated platform. The suites use jest's globals only when a suite is called, not at import.
  */
 import type { Platform } from '../platform.ts';
 
@@ -10,7 +10,7 @@ export interface Subject {
   readonly platform: Platform;
   /** An existing, empty directory. */
   readonly directory: string;
-  /** Lets a few ms pass at most, in real or virtual time. */
+  /** Advances time by at most a few ms. The time is real or virtual, depending on the platform. */
   pass(): Promise<void>;
   /** Releases the resources of this subject. */
   dispose(): void;
@@ -20,8 +20,8 @@ export interface Subject {
 export type MakeSubject = () => Subject;
 
 /**
- * How many times `eventually` calls `pass` before it gives up, which takes at least two minutes of real time. The limit
- * is high because starting a thread or looking up a name can take many seconds on a busy machine.
+ * How many times `eventually` calls `pass` before giving up. That many calls take at least two minutes of real time.
+ * The limit is high because starting a thread or looking up a name can take many seconds on a busy machine.
  */
 const PASSES_MAX = 120_000;
 
@@ -35,7 +35,7 @@ export async function eventually(subject: Subject, what: string, condition: () =
   }
 }
 
-/** Defines the tests of a suite. Each has its own subject, which is disposed of afterwards. */
+/** Defines the tests of a suite. Each test gets its own subject, which is disposed of afterwards. */
 export function withSubject(
   make: MakeSubject,
 ): (name: string, test: (subject: Subject) => void | Promise<void>) => void {
@@ -51,7 +51,9 @@ export function withSubject(
   };
 }
 
-/** Whether the subject runs on Windows. The differences of Windows are documented in the platform's interfaces. */
+/**
+ * Whether the subject runs on Windows. The ways in which Windows differs are documented in the platform's interfaces.
+ */
 export function isOnWindows({ platform }: Subject): boolean {
   return platform.host.operatingSystem === 'win32';
 }

@@ -41,7 +41,10 @@ export class BackgroundSyncs {
     return deletion;
   }
 
-  /** Closes the file now, or after its last sync: until then its descriptor must not be reused for another file. */
+  /**
+   * Closes the file now, or after its last pending sync: until then the file's descriptor must not be reused for
+   * another file.
+   */
   close(descriptor: number): void {
     const syncing = this.#descriptors.get(descriptor);
     if (syncing === undefined) {

@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import * as os from 'node:os';
 import type { CgroupMemory } from '../memory-limit.ts';
 
-/** The file layouts of cgroup v1 and v2. If a machine has both, v1 has the memory controller, so it comes first. */
+/** The file layouts of cgroup v1 and v2. If a machine has both, v1 has the memory controller, so v1 is tried first. */
 const VERSIONS = [
   {
     ownPath: /^\d+:(?:\w+,){0,32}memory(?:,\w+){0,32}:(.*)$/m,

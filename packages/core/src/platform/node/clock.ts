@@ -6,7 +6,7 @@
  *
  * A breakpoint, a signal or a sleeping laptop can pause all threads together. Afterwards, no thread should conclude
  * that another thread has timed out, so `nanoTime` can leave such pauses out. The threads record when the clock was
- * last read. The first thread that finds a long gap subtracts it from the time of all threads. See
+ * last read. The first thread that finds a long gap subtracts the gap from the clock of all threads. See
  * docs/internals/transport.md#files-and-processes.
  */
 
@@ -19,14 +19,17 @@ import { isBunOrDeno } from './native/runtime.ts';
 
 const ZERO_KEY = 'aeron.clock.zero';
 const PAUSES_KEY = 'aeron.clock.pauses';
-/** Indexes into the Int32Array that all threads share. Its times are in ticks, and overflow after six years. */
+/**
+ * Indexes into the Int32Array that all threads share. The times in that array are in ticks, and overflow after six
+ * years.
+ */
 const REQUEST_COUNT = 0;
 const LAST_READING = 1;
 const EXCLUDED_TICKS = 2;
 const TICK_NS = 100_000_000;
 /** If no thread reads the clock for more ticks than this, the gap counts as a pause. */
 const PAUSE_TICKS = 20;
-/** This many ticks of a pause still count as elapsed time, so that heartbeat timers are due after the pause. */
+/** This many ticks of a pause still count as elapsed time, so that heartbeat timers fire right after the pause. */
 const COUNTED_TICKS = 10;
 const TWO_POW_32 = 4294967296;
 
@@ -93,7 +96,7 @@ export class NodeClock implements Clock {
   }
 
   excludePauses(): () => void {
-    this.#detectPause(); // Records a reading, so that the time before this request is not mistaken for a pause.
+    this.#detectPause(); // Record a clock reading now, so that the time before this call of `excludePauses` is not mistaken for a pause.
     Atomics.add(this.#pauses, REQUEST_COUNT, 1);
     return () => void Atomics.sub(this.#pauses, REQUEST_COUNT, 1);
   }

@@ -77,8 +77,8 @@ export class NodeFiles implements Files {
     return isOwnedByOtherUser(fs.statSync(name, { bigint: true }));
   }
 
-  // Does not use mkdir's `recursive` option: on file systems that reject new names with ENOENT, such as /proc, it never
-  // returns (Node 20).
+  // Does not use mkdir's `recursive` option: on file systems that reject new names with ENOENT, such as /proc, a
+  // recursive mkdir never returns (Node 20).
   createDirectories(name: string): void {
     const absolute = path.resolve(name);
     rejectForeignLinks(absolute);
@@ -202,9 +202,10 @@ function openDirectory(name: string): number {
 }
 
 /**
- * Overwrites Node 20's cached result of the last non-`bigint` `stat` with that of a directory. While the cached result
- * describes a pipe or a socket, imports do not follow symbolic links, which breaks pnpm projects. So this file always
- * passes `bigint`, and calls this after Node functions that call `stat` internally.
+ * Works around a bug in Node 20, which caches the result of the last `stat` without `bigint`. This function overwrites
+ * that cache with the result for a directory. While the cached result describes a pipe or a socket, imports do not
+ * follow symbolic links, which breaks pnpm projects. So this file always passes `bigint`, and calls this function after
+ * Node functions that call `stat` internally.
  */
 function clearLastStat(): void {
   try {

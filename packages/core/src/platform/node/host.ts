@@ -35,7 +35,7 @@ export function heapOptionMiB(): number | undefined {
   return Number([...options.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]) || undefined;
 }
 
-/** The real process and machine. `environment` is a copy, so later changes of `process.env` do not affect it. */
+/** The real process and machine. `environment` is a copy, so later changes of `process.env` do not affect that copy. */
 export class NodeHost implements Host {
   readonly pid = process.pid;
   readonly userName = userName();
@@ -72,7 +72,7 @@ export class NodeHost implements Host {
       return false; // `kill` interprets 0 and negative ids as process groups
     }
     if (isWorkerId(id)) {
-      return true; // assume so: only the process that owns a worker thread can check it
+      return true; // assume it is alive: only its own process can check a worker thread
     }
     try {
       process.kill(id, 0);
@@ -137,7 +137,7 @@ export class NodeHost implements Host {
 const DEBUGGED_KEY = 'aeron.debugged';
 const EXPECTS_DEBUGGER_KEY = 'aeron.expects.debugger';
 
-/** Makes `isDebugged` true. The main thread calls it before it starts a thread with its own inspector. */
+/** Makes `isDebugged` true. The main thread calls this function before starting a thread that has its own inspector. */
 export function expectDebugger(): void {
   setEnvironmentData(EXPECTS_DEBUGGER_KEY, true);
 }
@@ -168,7 +168,7 @@ function runExitCallbacks(): void {
   }
 }
 
-/** Returns the id of this thread. On Linux, it is the kernel's thread id, which can be used like a process id. */
+/** Returns the id of this thread. On Linux, this is the kernel's thread id, which can be used like a process id. */
 function threadId(): number {
   return linkedNumber('/proc/thread-self', /\/(\d+)$/) || portableThreadId();
 }

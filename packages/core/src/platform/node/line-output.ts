@@ -16,7 +16,10 @@ const NEWLINE = 0x0a;
 
 interface QueuedText {
   bytes: Uint8Array;
-  /** The number of lines lost if this entry is dropped, including the earlier dropped lines that it reports. */
+  /**
+   * The number of lines that are lost if this entry is dropped. If the entry is a notice about dropped lines, those
+   * lines count too.
+   */
   readonly lineCount: number;
 }
 
@@ -152,10 +155,11 @@ export function standardOutput(descriptor: 1 | 2): NonBlockingOutput {
 }
 
 function open(descriptor: 1 | 2, isFile: boolean, isPipe: boolean): NonBlockingOutput {
-  // On Linux, reopen a pipe or terminal, so that other processes that share it can't switch it back to blocking mode.
+  // On Linux, reopen a pipe or terminal, to get a private descriptor that other processes can't switch back to blocking
+  // mode.
   const flags = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
   const reopenedFd = isFile ? undefined : attempt(() => openSync(`/proc/self/fd/${descriptor}`, flags));
-  // Otherwise this relies on Node, which makes a pipe or a socket non-blocking when it creates the stream for it.
+  // Otherwise this relies on Node, which makes a pipe or a socket non-blocking when creating its stream.
   const isNonBlocking = (): boolean =>
     isPipe && process.platform !== 'win32' && process[descriptor === 1 ? 'stdout' : 'stderr'] !== undefined;
   const output =

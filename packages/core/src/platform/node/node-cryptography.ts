@@ -80,8 +80,8 @@ function usableOpenSsl(): OpenSsl | undefined {
 }
 
 /**
- * Checks that the native functions give the same results as Node's cipher. They were found by name, so they could
- * belong to another library.
+ * Checks that the native functions give the same results as Node's cipher. The native functions were found by name, so
+ * they could belong to another library.
  */
 function agreesWithNode(ssl: OpenSsl): boolean {
   const key = crypto.randomBytes(32);

@@ -61,8 +61,8 @@ export class NodeDns implements Dns {
   }
 
   /**
-   * Resolves a numeric address immediately. If all lookup threads are busy, it also reads the hosts file, so that a
-   * name such as `localhost` does not wait behind lookups that need a name server.
+   * Resolves a numeric address immediately. If all lookup threads are busy, this method also reads the hosts file, so
+   * that a name such as `localhost` does not wait behind lookups that need a name server.
    */
   #knownAddresses(host: string): readonly LookupAddress[] {
     const family = isIP(host);

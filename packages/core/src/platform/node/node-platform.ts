@@ -68,7 +68,8 @@ interface Handle {
 /** Schedules callbacks with the real timers, even if a test has replaced the global ones. */
 export class NodeScheduler implements Scheduler {
   /**
-   * A timer that wakes the event loop. Without it, the loop could sleep although an unreferenced immediate is pending.
+   * A timer that wakes the event loop. Without this timer, the loop could sleep although an unreferenced immediate is
+   * pending.
    */
   #wakeTimer: NodeJS.Timeout | undefined;
 

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Implements wake pipes as FIFOs. The sleeping thread locks its FIFO, and the kernel unlocks it on any exit. */
+/**
+ * Implements wake pipes as FIFOs. The sleeping thread locks its FIFO, and the kernel releases that lock however the
+ * thread exits.
+ */
 import { chmodSync, closeSync, constants, fstatSync, openSync, statSync } from 'node:fs';
 import { Socket } from 'node:net';
 import type { WaitResult, WakePipe, WakePipes, WakePipeWriter } from '../platform.ts';
@@ -113,8 +116,8 @@ class Fifo implements WakePipe, WakePipeWriter {
   }
 
   /**
-   * Opens a FIFO. Returns undefined if the path is a link or an ordinary file, which another user may have put there,
-   * so that nothing is ever written to such a file.
+   * Opens a FIFO. Returns undefined if the path is a link or an ordinary file. Another user may have put that file
+   * there, so it must never be written to.
    */
   static open(path: string, native: NativeCalls): Fifo | undefined {
     let descriptor: number;
@@ -130,7 +133,10 @@ class Fifo implements WakePipe, WakePipeWriter {
     return undefined;
   }
 
-  /** Wakes the sleeping thread. A failed write is ignored: it means that the FIFO is full, which also wakes it. */
+  /**
+   * Wakes the sleeping thread. A failed write is ignored: the failure means that the FIFO is full, and a full FIFO
+   * wakes the thread too.
+   */
   wake(): void {
     this.#native.write(this.descriptor, BYTES, 1);
   }

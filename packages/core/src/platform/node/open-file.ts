@@ -121,8 +121,8 @@ interface Koffi {
 }
 
 /**
- * The minimum buffer size for writing through the C library. That requires a one-time lookup of the buffer's address,
- * which is worthwhile for term buffers, but not for small buffers that are written only once.
+ * The minimum buffer size for writing through the C library. Such a write requires a one-time lookup of the buffer's
+ * address, which is worthwhile for term buffers, but not for small buffers that are written only once.
  */
 const SOURCE_LENGTH_MIN = 64 * 1024;
 const IS_SUPPORTED = process.platform === 'linux' && ['x64', 'arm64'].includes(process.arch);
@@ -130,7 +130,7 @@ const IS_SUPPORTED = process.platform === 'linux' && ['x64', 'arm64'].includes(p
 const directWrite = boundOnce(() => (IS_SUPPORTED ? bindKoffi(bind) : new Error('this platform has no direct write')));
 
 /**
- * Writes through the C library. It writes nothing and returns 0 if that call is not available, or if `source` is small.
+ * Writes through the C library. Writes nothing and returns 0 if that call is not available, or if `source` is small.
  *
  * @throws RangeError if the range is not inside of `source`.
  */
@@ -198,8 +198,8 @@ function seekInFile(descriptor: number, position: number, what: 'data' | 'hole')
   }
   const stats = fs.fstatSync(descriptor, { bigint: true });
   const size = Number(stats.size);
-  // Detect a file system that does not report holes: it finds no hole, although the allocated blocks cover less than
-  // the file's length.
+  // Detect a file system that does not report holes: the seek finds no hole, although the allocated blocks cover less
+  // than the file's length.
   if (Number(stats.blocks) * BLOCK_LENGTH < size && Number(seek(descriptor, 0, whence.hole)) >= size) {
     return undefined;
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * AES-256-GCM through the OpenSSL inside of Node, called with koffi. A key keeps its context, and messages are read and
- * written in place. That is several times faster than a cipher object for each message. See ADR 120.
+ * AES-256-GCM through the OpenSSL inside of Node, called with koffi. Each key reuses one cipher context, and messages
+ * are read and written in place. That is several times faster than a cipher object for each message. See ADR 120.
  *
  * @hot
  */
@@ -110,7 +110,7 @@ export class OpenSslAead implements Aead {
   }
 
   close(): void {
-    // `free` erases the key. It also accepts a null context (0), so closing twice is safe.
+    // `free` erases the key. `free` also accepts a null context (0), so closing twice is safe.
     this.#ssl.free(this.#context);
     this.#context = 0;
   }

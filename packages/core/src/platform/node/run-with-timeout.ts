@@ -4,9 +4,15 @@ import { readFileSync } from 'node:fs';
 import { type Context, createContext, Script } from 'node:vm';
 import { NS_PER_MS } from '../time-units.ts';
 
-/** A timed-out run is final if its CPU time reached this fraction of the limit. Otherwise it is retried. */
+/**
+ * A timeout is final if the run used at least this fraction of the time limit as CPU time. Otherwise the run is
+ * retried.
+ */
 const MIN_CPU_FRACTION = 1 / 2;
-/** Retries stop when the timeout reaches this multiple of the limit, because blocked code never uses up CPU time. */
+/**
+ * Retries stop when the timeout reaches this multiple of the limit, because code that is blocked would never reach the
+ * CPU time limit.
+ */
 const MAX_TIMEOUT_FACTOR = 8;
 const US_PER_MS = 1000;
 

@@ -5,7 +5,7 @@ import { nativeSockets } from './native/native-sockets.ts';
 
 const IPPROTO_TCP = 6;
 const TCP_INFO = 11;
-/** The offset of `tcpi_segs_in` in `struct tcp_info`, and the length of the struct up to its end. */
+/** The offset of `tcpi_segs_in` in `struct tcp_info`, and the length of the struct up to the end of that field. */
 const SEGMENTS_OFFSET = 140;
 const INFO_LENGTH = 144;
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Thread ids for systems without `/proc`, where Node can't identify the operating system's threads. A driver needs them
- * to distinguish a busy thread of its own process from one that was terminated.
+ * Thread ids for systems without `/proc`, where Node can't identify the operating system's threads. A driver needs
+ * these ids to distinguish a busy thread of its own process from one that was terminated.
  *
- * The threads of a process share a table of the running workers that `NodeThreads` has spawned. The parent updates it,
- * because a terminated thread can't. Other processes know nothing of these ids, and rely on heartbeats.
+ * The threads of a process share a table of the running workers that `NodeThreads` has spawned. The parent updates the
+ * table, because a terminated thread can't. Other processes know nothing of these ids, and rely on heartbeats.
  */
 import { randomInt } from 'node:crypto';
 import { getEnvironmentData, isMainThread, setEnvironmentData, threadId, type Worker } from 'node:worker_threads';
@@ -40,7 +40,10 @@ export function isWorkerId(id: number): boolean {
   return id >= FIRST_ID;
 }
 
-/** Keeps a child worker in the shared table until it exits. If the table is full, only heartbeats show it is alive. */
+/**
+ * Keeps a child worker in the shared table until the worker exits. If the table is full, only heartbeats show that the
+ * worker is alive.
+ */
 export function trackWorker(worker: Worker): void {
   const id = (table[BASE] as number) + worker.threadId;
   for (let index = 1; index < table.length; index += 2) {

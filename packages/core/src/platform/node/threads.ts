@@ -84,7 +84,7 @@ function isWatchReport(message: unknown): boolean {
   return typeof message === 'object' && message !== null && ('watch:import' in message || 'watch:require' in message);
 }
 
-/** One token per starting thread for which `--max-old-space-size` is currently disabled. */
+/** One token for each thread that is starting. While the set has any token, `--max-old-space-size` is disabled. */
 const suspensions = new Set<object>();
 
 /**

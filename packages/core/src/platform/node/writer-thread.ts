@@ -5,7 +5,9 @@
  */
 import { Worker } from 'node:worker_threads';
 
-/** The states of the current write. The owner and the thread each claim it with a compare-and-exchange. */
+/**
+ * The states of the current write. Either the owner or the writer thread claims the write, with a compare-and-exchange.
+ */
 const WRITE = { NONE: 0, POSTED: 1, RUNNING: 2 } as const;
 
 /** The source is an inline string, because a bundler could not find a separate file. It imports no project code. */
@@ -38,7 +40,7 @@ export class WriterThread {
    * @throws Error if this process may not start threads.
    */
   constructor(descriptor: number, onResult: (result: WriteResult) => void, onFailure: () => void) {
-    // The worker gets an empty `execArgv` and `env`, so that it does not load the application's hooks.
+    // The worker gets an empty `execArgv` and `env`, so that the worker does not load the application's hooks.
     const workerData = { descriptor, state: this.#state };
     this.#worker = new Worker(WORKER_SOURCE, {
       eval: true,
@@ -53,7 +55,7 @@ export class WriterThread {
     });
   }
 
-  /** Starts a write, and keeps the process alive until it completes. Only one write may run at a time. */
+  /** Starts a write, and keeps the process alive until the write completes. Only one write may run at a time. */
   write(bytes: Uint8Array): void {
     Atomics.store(this.#state, 0, WRITE.POSTED);
     this.#worker.ref();
@@ -61,9 +63,10 @@ export class WriterThread {
   }
 
   /**
-   * Cancels the current write if the writer thread has not started it, and otherwise waits up to `timeoutMs` for it.
+   * Cancels the current write if the writer thread has not started it, and otherwise waits up to `timeoutMs` for the
+   * write to finish.
    *
-   * @returns true if the write was cancelled, so that the caller must perform it.
+   * @returns true if the write was cancelled, so that the caller must do the write itself.
    */
   reclaimWrite(timeoutMs: number): boolean {
     if (Atomics.compareExchange(this.#state, 0, WRITE.POSTED, WRITE.NONE) === WRITE.POSTED) {

@@ -70,7 +70,8 @@ export class DiskFaults {
   /** Returns an extra delay in ms for the sync of a path, so that syncs can complete out of order. @internal */
   extraSyncMs = (_path: string): number => 0;
   /**
-   * Whether a failed sync marks the data as clean, as Linux does. The data stays readable, but no later sync stores it.
+   * Whether a failed sync marks the data as clean, as Linux does. The data stays readable, but no later sync writes
+   * that data to the disk.
    */
   failedSyncDropsData = false;
   /** Called before each disk operation takes effect. If this callback throws, the operation throws the same error. */
@@ -125,7 +126,7 @@ export class DiskFaults {
   /**
    * Throws the fault that is scheduled for this disk operation, if there is one.
    *
-   * @param tear writes the first bytes of a torn write.
+   * @param tear a function that writes the first bytes of a torn write.
    * @throws SystemError if this call is to fail.
    */
   injectFault(operation: DiskOperation, path: string, tear?: (keptLength: number) => void): void {

@@ -181,7 +181,7 @@ export class SimulatedDisk {
       .sort();
   }
 
-  /** Deletes a file immediately and permanently, as a file system repair does. No fault affects it. */
+  /** Deletes a file immediately and permanently, as a file system repair does. No fault affects this call. */
   loseFile(path: string): void {
     this.file('delete', path).unlink();
     this.#nodes.delete(path);
@@ -242,7 +242,7 @@ export class SimulatedDisk {
     }
   }
 
-  /** Applies a power failure to the disk. Call it after all processes of the host have exited. */
+  /** Applies a power failure to the disk. Call this method after all processes of the host have exited. */
   losePower(outcome: UnsyncedOutcome): void {
     this.#undoNames(this.#journal.takeLost(outcome, this.#random, this.#epochMs()));
     for (const [path, node] of [...this.#nodes]) {
@@ -380,7 +380,7 @@ function prefixOf(path: string): string {
 /** Commit interval of ext4. */
 const COMMIT_INTERVAL_MS = 5000;
 
-/** A changed directory entry. `before` is its previous node, or undefined if it did not exist. */
+/** A changed directory entry. `before` is its previous node, or undefined if the entry did not exist. */
 export interface DirectoryChange<Node> {
   readonly path: string;
   readonly before: Node | undefined;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The bytes of a simulated file, in consecutive extents. A mapped extent is pinned: it keeps its ArrayBuffer, so that
- * all mappings, reads and writes of the same bytes use the same memory. The zeros after the last extent take no memory:
- * most of a segment file is never written.
+ * The bytes of a simulated file, in consecutive extents. A mapped extent is pinned: the extent's ArrayBuffer is never
+ * replaced, so that all mappings, reads and writes of the same bytes use the same memory. The zeros after the last
+ * extent take no memory: most of a segment file is never written.
  */
 import type { MemoryPool } from './memory.ts';
 
@@ -74,7 +74,7 @@ export class FileContent {
   /**
    * Pins a range inside of the file.
    *
-   * @returns undefined if it crosses the border of a pinned extent, because ArrayBuffers can't overlap.
+   * @returns undefined if the range crosses the border of a pinned extent, because ArrayBuffers can't overlap.
    */
   pin(offset: number, length: number, memory?: MemoryPool): PinnedRange | undefined {
     const end = offset + length;

@@ -59,7 +59,10 @@ export class Inode {
   /** One flag per sector: 1 if it was written. Other sectors are holes, unless they are reserved and cached. */
   #writtenSectors = new Uint8Array(0);
   #reservedLength = 0;
-  /** The end of the reserved space that reads have brought into the page cache. As on ext4, it counts as data. */
+  /**
+   * The end of the reserved space that reads have brought into the page cache. As on ext4, that space counts as data,
+   * not as a hole.
+   */
   #cachedEnd = 0;
 
   constructor(volume: Volume, modifiedMs: number) {
@@ -143,7 +146,7 @@ export class Inode {
     return length;
   }
 
-  /** Makes the sector with this byte unreadable, until it is truncated or written as a whole. */
+  /** Makes the sector with this byte unreadable, until the sector is truncated away or fully overwritten. */
   markBadSector(position: number): void {
     this.#badSectors.add(Math.floor(position / SECTOR_LENGTH));
     this.#markWritten(position, 1);
@@ -232,7 +235,7 @@ export class Inode {
     this.allocated = length;
   }
 
-  /** Starts a sync of the current content. @returns a function that completes it. */
+  /** Starts a sync of the current content. @returns a function that completes the sync. */
   startSync(): () => void {
     const number = ++this.#startedSyncCount;
     const length = this.length;
@@ -301,7 +304,8 @@ export class Inode {
   }
 
   /**
-   * Copies an unreferenced file's content to new memory, so that stale mappings of an exited process can't change it.
+   * Copies an unreferenced file's content to new memory, so that stale mappings of an exited process can't change the
+   * file.
    */
   detach(): void {
     if (this.#references === 0) {
@@ -332,7 +336,7 @@ export class Inode {
     return { ...pinned, release };
   }
 
-  /** Replaces the content by what is on the disk. Call it after all processes have exited. */
+  /** Replaces the content by what is on the disk. Call this method after all processes have exited. */
   losePower(outcome: UnsyncedOutcome, random: SeededRandom): void {
     const keeps = (): boolean => outcome === 'kept' || (outcome === 'random' && random.chance(0.5));
     const length = this.length === this.#durableLength || keeps() ? this.length : this.#durableLength;

@@ -44,7 +44,7 @@ export interface DatagramInFlight {
   readonly sourcePort: number;
   readonly targetAddress: string;
   readonly targetPort: number;
-  /** The name of the receiving host. It is needed because a multicast address does not identify the host. */
+  /** The name of the receiving host. The name is needed because a multicast address does not identify the host. */
   readonly targetHost: string;
 }
 

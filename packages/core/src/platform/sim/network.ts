@@ -140,7 +140,10 @@ export class SimulatedNetwork {
     }
   }
 
-  /** Installs a function that can drop each datagram before the link model applies. Undefined removes it. */
+  /**
+   * Installs a function that can drop each datagram before the link model applies. Pass undefined to remove the
+   * function.
+   */
   intercept(interceptor: Interceptor | undefined): void {
     this.#interceptor = interceptor;
   }

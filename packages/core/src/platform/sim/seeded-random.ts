@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Random numbers that a seed makes reproducible: xoshiro128** seeded by splitmix32. They are for simulations and tests,
- * not for secrets. Give each independent user its own `fork`, or the results would depend on the order in which the
- * users draw numbers.
+ * not for secrets. Give each independent consumer its own generator from `fork`. Otherwise the results would depend on
+ * the order in which the consumers draw numbers.
  */
 
 const TWO_POW_32 = 4294967296;

@@ -11,7 +11,7 @@ import type { SeededRandom } from './seeded-random.ts';
 /** Detects a nonce that is used twice with one key, by checking that the counter of each key always increases. */
 export class UsedNonces {
   usedCount = 0;
-  /** The number of reused nonces. `use` also throws for each, but an agent may catch that error. */
+  /** The number of reused nonces. `use` also throws on each reuse, but an agent may catch that error. */
   reusedCount = 0;
   readonly #lastCounters = new Map<string, number>();
 

@@ -99,8 +99,8 @@ export class SimulatedProcess {
   /** Called in each blocking sync. Such a sync takes no virtual time, unless this function advances the time. */
   onBlockingSync: (() => void) | undefined;
   /**
-   * The simulation time at which the current blocking call ends. Such a call really returns immediately, so the
-   * process's clocks report this time until the simulation catches up.
+   * The simulation time at which the current blocking call ends. In reality such a call returns immediately. To
+   * simulate the delay, the process's clocks report this time until virtual time reaches it.
    */
   blockedUntilNs = 0;
   #isAlive = true;
@@ -139,7 +139,7 @@ export class SimulatedProcess {
     return once;
   }
 
-  /** Registers a callback for `exit`. @returns a function that removes it. */
+  /** Registers a callback for `exit`. @returns a function that removes the callback. */
   onExit(callback: () => void): () => void {
     const once = (): void => callback();
     this.#exitCallbacks.add(once);

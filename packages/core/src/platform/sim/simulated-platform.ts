@@ -129,12 +129,12 @@ export class SimulatedPlatform implements Platform {
     this.process.exit();
   }
 
-  /** Terminates the process like kill -9. The test must not call its agents any more. */
+  /** Terminates the process like kill -9. The test must not call the process's agents any more. */
   crash(): void {
     this.process.end();
   }
 
-  /** Blocks the event loop, as a long computation does. @returns a function that unblocks it. */
+  /** Blocks the event loop, as a long computation does. @returns a function that unblocks the event loop. */
   block(): () => void {
     return this.#scheduler.block();
   }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A router in front of simulated hosts: a stateful firewall, with or without address translation and published ports.
- * It is the strictest kind of NAT. Each pair of an inside and an outside socket gets its own port, which accepts
- * datagrams only from that outside socket.
+ * It models the strictest kind of NAT (symmetric NAT). Each pair of an inside and an outside socket gets its own port,
+ * which accepts datagrams only from that outside socket.
  */
 import type { SimulatedHost } from './simulated-host.ts';
 
@@ -16,13 +16,13 @@ export interface RouterEndpoint {
 export interface RouterModel {
   readonly inside: readonly SimulatedHost[];
   /**
-   * The router's address as outside hosts see it. If it is left out, the router filters datagrams but does not
+   * The router's address as outside hosts see it. If the address is omitted, the router filters datagrams but does not
    * translate addresses.
    */
   readonly address?: string | undefined;
   /** The inside sockets that accept unsolicited outside traffic, keyed by their port at the router's address. */
   readonly published?: ReadonlyMap<number, RouterEndpoint>;
-  /** A flow expires when the inside has sent nothing on it for this time; default 30 s, as on Linux. */
+  /** A flow expires when the inside socket has sent nothing on that flow for this time; default 30 s, as on Linux. */
   readonly timeoutNs?: number;
 }
 
@@ -60,7 +60,7 @@ export class SimulatedRouter {
     return this.#model.inside.some(({ addresses }) => addresses.includes(address));
   }
 
-  /** Handles a datagram that leaves the inside network. @returns its source as the outside sees it. */
+  /** Handles a datagram that leaves the inside network. @returns the source address that outside hosts see. */
   routeOutbound(source: RouterEndpoint, target: RouterEndpoint, nowNs: number): RouterEndpoint {
     const flow =
       this.#live(this.#byInner.get(flowKey(source, target)), nowNs) ??
@@ -72,7 +72,7 @@ export class SimulatedRouter {
   /**
    * Handles a datagram from the outside, which may be addressed to another network.
    *
-   * @returns its real target; undefined if the router drops it.
+   * @returns the datagram's real target; undefined if the router drops the datagram.
    */
   routeInbound(source: RouterEndpoint, target: RouterEndpoint, nowNs: number): RouterEndpoint | undefined {
     if (target.address !== this.#address && !this.isInside(target.address)) {

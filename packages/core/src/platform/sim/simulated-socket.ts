@@ -15,8 +15,8 @@ import type { SimulatedHost } from './simulated-host.ts';
 import { systemError } from './system-error.ts';
 
 /**
- * The buffer in which all sockets deliver datagrams. As with real sockets, the next datagram overwrites it. Reusing one
- * buffer also matters because the driver keeps a wrapper for each buffer that it has seen.
+ * The buffer in which all sockets deliver datagrams. As with real sockets, the next datagram overwrites the buffer.
+ * Reusing one buffer also matters because the driver keeps a wrapper for each buffer that it has seen.
  */
 const receiveBuffer = new Uint8Array(64 * 1024);
 
@@ -109,8 +109,8 @@ export class SimulatedSocket implements DatagramSocket {
 
   poll(handler: DatagramHandler, context: number, limit: number, onBatch?: DatagramBatchHandler): number {
     let bytesReceived = 0;
-    // The queue is checked again in each iteration. It can grow during the poll, because a simulated attacker responds
-    // immediately.
+    // The queue is checked again in each iteration. The queue can grow during the poll, because a simulated attacker
+    // responds immediately.
     for (let count = 0; count < limit && this.#waiting.length > 0 && this.state === 'open'; count++) {
       const batchLength =
         onBatch !== undefined && this.maxBatchSize > 1 && this.options.isBulkReceiver

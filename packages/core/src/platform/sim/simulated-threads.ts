@@ -16,14 +16,14 @@ import type { SimulatedProcess } from './simulated-host.ts';
 /** The probability that an agent is preempted, each time it is about to run a stage that has work. */
 const LAG_RATE = 0.08;
 /**
- * The probability that a simulated preemption lasts several duty cycles. One that lasts a single cycle swaps the order
- * of two agents. A longer one lets other agents complete a request and its response in the meantime.
+ * The probability that a simulated preemption lasts several duty cycles. A preemption that lasts a single cycle swaps
+ * the order of two agents. A longer preemption lets other agents complete a request and its response in the meantime.
  */
 const LONG_LAG_RATE = 0.25;
 const MAX_LAG_PASSES = 8;
 /**
- * The maximum virtual time for which an agent is preempted. Without it, simulations with long intervals between duty
- * cycles would hit timeouts.
+ * The maximum virtual time for which an agent is preempted. Without this limit, simulations with long intervals between
+ * duty cycles would hit timeouts.
  */
 const MAX_LAG_NS = 20 * NS_PER_MS;
 

@@ -6,13 +6,13 @@ import type { SimulatedProcess } from './simulated-host.ts';
 
 export class SimulatedWakePipes implements WakePipes {
   /**
-   * The interval of the fallback check for work. Infinity disables it, so that a lost wake-up goes unrepaired. Set it
-   * before the process first sleeps.
+   * The interval of the fallback check for work. Infinity disables the check, so that nothing makes up for a lost
+   * wake-up. Set the interval before the process first sleeps.
    */
   fallbackIntervalMs = 1000;
   /** How many times this process has written to a wake pipe. A real process would make a system call each time. */
   wakeCount = 0;
-  /** Whether the wake-ups that this process sends get lost, as if the process were killed just before each. */
+  /** Whether the wake-ups that this process sends get lost, as if the process were killed just before each wake-up. */
   dropsWakeUps = false;
   readonly wait = undefined;
   readonly #process: SimulatedProcess;

@@ -37,8 +37,8 @@ export interface SimulatedWorldOptions {
   /** Provides the memory of mapped files. */
   readonly memory?: MemoryPool | undefined;
   /**
-   * Whether agents run in a fixed order, without simulated preemption; default false. Use it only in tests that count
-   * duty cycles or calls.
+   * Whether agents run in a fixed order, without simulated preemption; default false. Use this option only in tests
+   * that count duty cycles or calls.
    */
   readonly hasFixedOrder?: boolean;
 }
@@ -98,7 +98,7 @@ export class SimulatedWorld {
     return this.#events.nowNs;
   }
 
-  /** Returns the host of this name, which is created on the first call. `options` apply only then. */
+  /** Returns the host of this name, which is created on the first call. `options` apply only to that first call. */
   host(name: string, options: SimulatedHostOptions = {}): SimulatedHost {
     return this.#hosts.get(name) ?? this.#addHost(name, options);
   }
@@ -139,7 +139,7 @@ export class SimulatedWorld {
   /**
    * Moves time forward until the condition is true.
    *
-   * @returns false if it was not true before the limit.
+   * @returns false if the condition did not become true before the limit.
    */
   runUntil(condition: () => boolean, limitNs: number, stepNs = NS_PER_MS): boolean {
     for (const endNs = this.nowNs + limitNs; !condition(); this.step(stepNs)) {

@@ -47,9 +47,9 @@ const MAX_BATCH_SIZE = 64;
  * The maximum number of bytes to send in one burst if the kernel does not coalesce datagrams. A larger burst could
  * overflow the receive buffer, even within the receiver window.
  *
- * The kernel counts more than a datagram's length against that buffer: 2,304 bytes for 1,408, and 16,640 for 8 KiB. It
- * also releases a quarter of those bytes late. So a buffer of 128 KiB, which Linux doubles, is only sure to hold 85
- * datagrams of 1,408 bytes.
+ * A datagram takes more buffer space than its length: 2,304 bytes for a datagram of 1,408 bytes, and 16,640 bytes for 8
+ * KiB. The kernel also delays the release of a quarter of that space. So a buffer of 128 KiB, which Linux doubles, is
+ * only sure to hold 85 datagrams of 1,408 bytes.
  */
 export const BURST_LENGTH = 64 * 1024;
 
@@ -225,7 +225,7 @@ export class BatchSocket implements DatagramSocket {
   #mayRetry(errno: number, length: number, isPartial: boolean): boolean {
     if (this.#dependencies.sendBatch.unsentCount > 1 && SEGMENTATION_ERRORS.has(errno)) {
       // The kernel could not split the message: the path does not support packets of this length, or the device can't
-      // compute their checksums. Both causes are permanent, so this socket lowers its limit for splitting.
+      // compute their checksums. Both causes are permanent, so this socket lowers its maximum segment length.
       this.#segmentLengthMax = errno === EINVAL || errno === EMSGSIZE ? length - 1 : 0;
       return true;
     }

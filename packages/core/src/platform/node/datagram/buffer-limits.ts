@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Determines the operating system's limits for socket buffers, by trying them on a socket. */
+/** Determines the operating system's limits for socket buffers, by setting buffer lengths on a test socket. */
 import { createSocket, type Socket } from 'node:dgram';
 import type { SocketBufferLimits } from '../../platform.ts';
 
@@ -12,7 +12,7 @@ let runningProbe: Promise<SocketBufferLimits> | undefined;
  * Returns the default and maximum buffer lengths, as the operating system reports them. Linux reports twice the
  * requested length.
  *
- * Concurrent calls share one socket. The result is not kept, because an operator may raise the limits at any time.
+ * Concurrent calls share one socket. The result is not cached, because an operator may raise the limits at any time.
  */
 export function probeBufferLimits(): Promise<SocketBufferLimits> {
   runningProbe ??= probe().finally(() => {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Bounded memory for received datagrams that wait for the next poll: a ring of bytes, and a descriptor per datagram.
- * Datagrams are rejected if the ring is full. A datagram is never split: if it does not fit at the end of the ring, it
- * is stored at the start.
+ * Datagrams are rejected if the ring is full. A datagram is never split: a datagram that does not fit at the end of the
+ * ring is stored at the start.
  *
  * @hot
  */

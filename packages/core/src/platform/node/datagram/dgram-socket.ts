@@ -35,8 +35,8 @@ const PAYLOAD_LENGTH_MAX = { IPv4: 65507, IPv6: 65527 } as const;
 
 /**
  * Whether to call `connect` on UDP sockets. On Windows, a connected socket gets an error whenever its peer is not
- * listening yet, and Node stops reading a socket permanently after most errors. So there, the socket passes its target
- * to each send, and filters out datagrams from other senders itself.
+ * listening yet, and Node stops reading a socket permanently after most errors. So on Windows, this class passes the
+ * target to each send, and filters out datagrams from other senders itself.
  */
 const CAN_CONNECT = process.platform !== 'win32';
 
@@ -57,7 +57,7 @@ export class DgramSocket implements DatagramSocket {
   sendBufferLength = 0;
   droppedCount = 0;
   readonly maxBatchSize = 1;
-  readonly burstLength = UNBOUNDED_BURST; // unbounded, because dgram defers the sends until after the duty cycle
+  readonly burstLength = UNBOUNDED_BURST; // unbounded, because dgram sends only after the duty cycle
   readonly #socket: Socket;
   readonly #options: DatagramOptions;
   readonly #ring: DatagramRing;
@@ -84,7 +84,7 @@ export class DgramSocket implements DatagramSocket {
     this.#socket = createSocket({
       type: isIPv6 ? 'udp6' : 'udp4',
       reuseAddr: options.reuseAddress ?? false,
-      // Skip DNS: addresses are already numeric, and the default lookup would use the thread pool for each one.
+      // Skip DNS: addresses are already numeric, and the default lookup would use the thread pool for each address.
       lookup: (host: string, _options: unknown, callback: LookupCallback) => callback(null, host, isIPv6 ? 6 : 4),
     });
     this.#open();
@@ -335,8 +335,9 @@ export class DgramSocket implements DatagramSocket {
 
 /**
  * Returns the address to bind to. On Linux, a socket on the wildcard address receives the datagrams of all groups that
- * any socket of the machine has joined, unless IP_MULTICAST_ALL is disabled, which dgram can't do. A socket that is
- * bound to its group receives only those of the group, and still sends from the address of its interface.
+ * any socket of the machine has joined, unless IP_MULTICAST_ALL is disabled. dgram can't disable that option. A socket
+ * that is bound to the group address receives only that group's datagrams, and still sends from the address of its
+ * interface.
  */
 function bindAddress({ bind, multicast }: DatagramOptions): string {
   const isWildcard = (bind.address === '0.0.0.0' || bind.address === '::') && process.platform === 'linux';
@@ -346,7 +347,7 @@ function bindAddress({ bind, multicast }: DatagramOptions): string {
   if (bind.family === 'IPv4') {
     return multicast.group.address;
   }
-  // Append the interface as a scope. Without it, Linux refuses to bind to an interface-local or link-local group.
+  // Append the interface as a scope. Without a scope, Linux refuses to bind to an interface-local or link-local group.
   const scope = scopedInterface(multicast).split('%')[1];
   return scope === undefined ? bind.address : `${multicast.group.address.split('%')[0]}%${scope}`;
 }
@@ -387,8 +388,8 @@ function findFreePort(bind: SocketAddress, callback: (error: Error | undefined, 
 }
 
 // The minimum size of a send slot. dgram reads a datagram one tick after `send`, when the caller may have reused or
-// unmapped its memory. So each datagram is copied into a slot, which stays in use until the send completes. The number
-// of slots limits the in-flight sends.
+// unmapped the source memory. So each datagram is copied into a slot, which stays in use until the send completes. The
+// number of slots limits the in-flight sends.
 
 const SLOT_LENGTH_MIN = 2048;
 
@@ -410,7 +411,7 @@ class SendPool {
     this.#onError = onError;
   }
 
-  /** Copies the datagram into a free slot. @returns undefined if there is none. */
+  /** Copies the datagram into a free slot. @returns undefined if no slot is free. */
   take(source: Uint8Array, offset: number, length: number): Slot | undefined {
     let slot = this.#free.pop();
     if (slot === undefined) {

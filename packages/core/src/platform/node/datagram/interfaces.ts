@@ -12,8 +12,8 @@ export function listInterfaces(): readonly NetworkInterface[] {
   const interfaces: NetworkInterface[] = [];
   for (const [name, addresses] of Object.entries(networkInterfaces())) {
     const flags = readSysfs(name, 'flags');
-    // The scope id of a link-local address is the interface's index. It is preferred to sysfs, because a network
-    // namespace may see the sysfs of another namespace.
+    // The scope id of a link-local address is the interface's index. That id is preferred to the index in sysfs,
+    // because a network namespace may see the sysfs of another namespace.
     const index = addresses?.find(({ scopeid }) => scopeid)?.scopeid ?? readSysfs(name, 'ifindex') ?? 0;
     for (const { address, cidr, family, internal } of addresses ?? []) {
       interfaces.push({

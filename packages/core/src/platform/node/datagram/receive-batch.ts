@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Receives several datagrams with one system call into permanent memory, and passes each one to a handler in place. All
- * sockets of a thread share one instance, which keeps nothing between two calls.
+ * Receives several datagrams with one system call into preallocated memory, and passes each one to a handler in place.
+ * All sockets of a thread share one instance, which holds no state between calls.
  *
  *     headers    [ name* iovec* control* ][ … ]   the pointers are written once; the kernel writes the lengths
  *     content    [ 64 KiB ][ 64 KiB ] …           one datagram each, or several that the kernel coalesced

@@ -7,7 +7,7 @@
  *     batch      [1376][1376][1376][ 512 ][1376][1376]
  *     messages   └─── split by 1376 ─────┘└ by 1376 ─┘
  *
- * All sockets of a thread share one instance, which keeps nothing between two calls.
+ * All sockets of a thread share one instance, which holds no state between calls.
  *
  * @hot
  */

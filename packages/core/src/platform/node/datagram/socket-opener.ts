@@ -70,7 +70,7 @@ export class SocketOpener {
     );
   }
 
-  /** Returns whether the kernel supports an option of UDP, by setting it. */
+  /** Tries to set a UDP option, and returns whether the kernel supports the option. */
   trySetUdpOption(descriptor: number, option: number, value: number): boolean {
     this.#scratch.putInt32(0, value);
     return this.#native.setsockopt(descriptor, linux.SOL_UDP, option, this.#scratch.address, INT_LENGTH) === 0;

@@ -24,7 +24,10 @@ const TIMEOUT_LENGTH = 16;
 /** `struct epoll_event` is packed on x64 only. */
 const EVENT_DATA = process.arch === 'x64' ? 4 : 8;
 const EVENT_LENGTH = EVENT_DATA + 8;
-/** The maximum number of sockets that one `epoll_wait` reports. If more are ready, it reports them round-robin. */
+/**
+ * The maximum number of sockets that one `epoll_wait` reports. If more are ready, successive calls report them
+ * round-robin.
+ */
 const EVENTS_PER_SCAN = 1024;
 /** Up to this many sockets, reading each one directly costs no more than an `epoll_wait` call. */
 const DIRECT_POLL_MAX_SOCKETS = 3;
@@ -58,7 +61,7 @@ export class SocketSelector {
   #scan = 0;
   #isScanStale = true;
   #hasWaited = false;
-  /** Whether the thread calls `scan`, and so polls only what is readable. */
+  /** Whether the thread calls `scan`, and so polls only the sockets that are readable. */
   #isScanned = false;
   #nextYieldMs = 0;
 
@@ -91,9 +94,9 @@ export class SocketSelector {
   }
 
   /**
-   * Whether reading the socket can be skipped. One system call scans all sockets, and each socket may use that result
-   * once, so the result can be one duty cycle old. This is safe only in a thread that sleeps in `wait`, because a
-   * missed datagram ends that sleep immediately.
+   * Whether reading the socket can be skipped. One `epoll_wait` call checks all sockets. Each socket may use that
+   * call's result once, so the result can be one duty cycle old. A stale result is safe only in a thread that sleeps in
+   * `wait`, because there a missed datagram ends that sleep immediately.
    */
   isEmpty(watch: SocketWatch): boolean {
     if (this.#isScanned || !this.#hasWaited || this.#watches.size <= DIRECT_POLL_MAX_SOCKETS) {
@@ -117,7 +120,7 @@ export class SocketSelector {
   };
 
   /**
-   * Invalidates the last scan. Call it before each sleep.
+   * Invalidates the last scan. Call this method before each sleep.
    *
    * @returns a descriptor that is readable while any socket is readable; -1 if there are no sockets.
    */
@@ -150,8 +153,8 @@ export class SocketSelector {
 
   /**
    * Yields the CPU. On a machine with too few cores, the thread that will send the next datagram may be waiting for
-   * this core. But the core may go to a spinning thread instead, which keeps it for a whole time slice. So after a slow
-   * yield, this method does not yield again for a while.
+   * this core. But the core may go to a spinning thread instead, which keeps the core for a whole time slice. So after
+   * a slow yield, this method does not yield again for a while.
    */
   #yield(): void {
     const startMs = realTime.nowMs();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The codes of temporary socket errors, and of errors caused by the peer. After such an error, the datagram counts as
- * not sent. An unreachable network is not in this set: the send is retried as well, but that error is reported.
+ * not sent. An unreachable network is not in this set: such a send is also retried, but its error is reported.
  */
 import * as os from 'node:os';
 

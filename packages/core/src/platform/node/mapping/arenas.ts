@@ -22,7 +22,10 @@ const NARROW_COUNT = 4;
 const WIDE_ARENA_LENGTH = 2 ** 36;
 /** Maximum number of wide arenas per thread. A single open log keeps its whole arena's address range reserved. */
 const MAX_WIDE_COUNT = 64;
-/** A wide arena below this address is released: the address space is too small (2^39 on some Arm kernels). */
+/**
+ * If a wide arena gets an address below this value, the arena is released again, because the address space is too small
+ * (2^39 on some Arm kernels).
+ */
 const MIN_WIDE_ADDRESS = 2n ** 46n;
 const MIN_LENGTH = 8 * 1024 * 1024;
 /**
@@ -30,7 +33,10 @@ const MIN_LENGTH = 8 * 1024 * 1024;
  * therefore never reserve an arena.
  */
 const MAX_STANDALONE_MAPPINGS = 16;
-/** A standalone mapping is counted once per this many bytes, which is V8's threshold for a full collection. */
+/**
+ * A standalone mapping counts towards `MAX_STANDALONE_MAPPINGS` once per this many bytes. The value is V8's threshold
+ * for a full collection.
+ */
 const COUNTED_LENGTH = 64 * 1024 * 1024;
 /** The alignment of slots. It is a multiple of all page sizes, including those of hugetlbfs. */
 const SLOT_ALIGNMENT = 2 * 1024 * 1024;
@@ -50,18 +56,20 @@ let standaloneCount = 0;
 let narrowCount = 0;
 let wideArenas: WeakRef<ArrayBuffer>[] = [];
 let canBeWide: boolean | undefined;
-/** The unallocated part of the newest arena. A slot is never reused, because old views of it may still exist. */
+/** The unallocated part of the newest arena. A slot is never reused, because old views of the slot may still exist. */
 let freeRange: Slot | undefined;
 
-/** Unmaps the range once `memory` is garbage collected or the thread exits. @returns a function to unmap it now. */
+/**
+ * Unmaps the range once `memory` is garbage collected or the thread exits. @returns a function to unmap the range now.
+ */
 export function unmapWith(memory: ArrayBuffer, native: NativeMemory, address: bigint, length: number): () => void {
   const unmap = unmapperOf(native, address, length);
   finalizers.register(memory, unmap, unmap);
   return cancellableUnmap(unmap);
 }
 
-// `unmapperOf` and `cancellableUnmap` are separate functions, so that their closures do not capture the ArrayBuffer.
-// That would keep it from being collected.
+// `unmapperOf` and `cancellableUnmap` are separate functions, so that their closures do not capture the ArrayBuffer. A
+// captured ArrayBuffer would never be garbage collected.
 function unmapperOf(native: NativeMemory, address: bigint, length: number): () => void {
   return unmapAtThreadExit(address, length) ?? (() => void native.unmap(address, length));
 }
@@ -108,7 +116,9 @@ export function countStandalone(length: number): void {
   standaloneCount += length >= MIN_LENGTH ? Math.max(Math.floor(length / COUNTED_LENGTH), 1) : 0;
 }
 
-/** Allocates an arena slot for a mapping. @returns undefined if it needs no arena, or none can be reserved. */
+/**
+ * Allocates an arena slot for a mapping. @returns undefined if the mapping needs no arena, or no arena can be reserved.
+ */
 export function takeSlot(length: number): Slot | undefined {
   if (!needsArena(length)) {
     return undefined;

@@ -13,7 +13,9 @@ import { KoffiMapper } from './koffi-mapper.ts';
 import { requestedLength } from './mapped-path.ts';
 import { loadMmapIo, MMAP_IO_LIMIT, MmapIoMapper } from './mmap-io-mapper.ts';
 
-/** `auto` prefers mmap-io. The others select one provider, and fail if it can't map a file. */
+/**
+ * `auto` prefers mmap-io. Each other value selects one provider, with no fallback if that provider can't map a file.
+ */
 export type MappingProvider = 'auto' | 'koffi' | 'mmap-io';
 
 /** Options of `chooseMapper`. */

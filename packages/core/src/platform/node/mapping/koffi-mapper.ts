@@ -76,7 +76,9 @@ export class KoffiMapper implements FileMapper {
 class KoffiMappedFile implements MappedFile {
   readonly path: string;
   readonly length: number;
-  /** Unmaps the memory. It is undefined for a mapping in an arena, because an arena is unmapped as a whole. */
+  /**
+   * Unmaps the memory. This function is undefined for a mapping in an arena, because an arena is unmapped as a whole.
+   */
   readonly #unmapMemory: (() => void) | undefined;
   #memoryOffset: number;
   #memory: ArrayBuffer;

@@ -34,7 +34,7 @@ export function withExistingFile<T>(path: string, options: MapOptions, use: (ran
   }
 }
 
-/** Creates a zeroed file, and closes it after `use`. Deletes it if anything fails. */
+/** Creates a zeroed file, and closes it after `use`. Deletes the file if anything fails. */
 export function withNewFile<T>(
   path: string,
   length: number,
@@ -63,7 +63,7 @@ export function withNewFile<T>(
 
 /**
  * Flushes the drive's cache after a mapping was synced. On macOS and Windows, syncing a mapping leaves the pages in
- * that cache. Node's sync of the file flushes it, with F_FULLFSYNC or FlushFileBuffers.
+ * that cache. Node's sync of the file flushes the cache, with F_FULLFSYNC or FlushFileBuffers.
  */
 export function flushDrive(path: string): void {
   if (process.platform === 'linux') {
@@ -80,7 +80,9 @@ export function flushDrive(path: string): void {
   }
 }
 
-/** Returns the number of bytes to map; undefined if the file can't be examined, which `map` reports. */
+/**
+ * Returns the number of bytes to map; undefined if the file can't be examined, in which case `map` reports the error.
+ */
 export function requestedLength(path: string, options: MapOptions): number | undefined {
   if (options.length !== undefined) {
     return options.length;
@@ -104,8 +106,8 @@ interface Transferable {
  * Detaches all views of `memory`: they are empty afterwards. This is a last resort. At the first detach in a thread, V8
  * discards all optimised code that touches any typed array, and from then on checks each access.
  *
- * @returns whether that was possible. Only then may the memory be unmapped, because an access to unmapped memory would
- * crash the process.
+ * @returns whether the views could be detached. Only then may the memory be unmapped, because an access to unmapped
+ * memory would crash the process.
  */
 export function detach(memory: ArrayBuffer): boolean {
   const { transfer } = memory as Transferable;

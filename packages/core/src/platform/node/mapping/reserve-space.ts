@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reserves disk space, so that later writes and stores to mapped memory can't run out of it. */
+/** Reserves disk space, so that later writes and stores to mapped memory can't run out of space. */
 import * as fs from 'node:fs';
 import { nativeMemory } from '../native/native-memory.ts';
 
@@ -7,7 +7,7 @@ const ZEROS_LENGTH = 1024 * 1024;
 
 /**
  * Reserves the first `length` bytes of the open file and extends a shorter file. Uses posix_fallocate where the file
- * system supports it. Elsewhere it extends the file by writing zeros.
+ * system supports it. Otherwise extends the file by writing zeros.
  *
  * @param start the bytes before this offset are reserved already.
  * @throws Error with the operating system's code; the length of the file is then as before.
@@ -28,7 +28,7 @@ export function reserveSpace(path: string, descriptor: number, length: number, s
   }
 }
 
-/** Whether the system can reserve space without writing to it. */
+/** Whether the system can reserve space without writing zeros. */
 export function hasFallocate(): boolean {
   const native = nativeMemory();
   // Probe with an invalid descriptor: if posix_fallocate exists, the result is an error other than `unsupported`.

@@ -5,9 +5,9 @@ import { installedUrl, unlinkedPackage } from './installed-file.ts';
 /**
  * Binds functions of the C library with koffi.
  *
- * @param bind creates the functions. Its parameter type needs to declare only the parts of koffi that it uses.
- * @returns what `bind` returned, or why it failed: koffi does not support this machine, or the library has no such
- * function.
+ * @param bind creates the functions. The type of its parameter need only declare the parts of koffi that `bind` uses.
+ * @returns what `bind` returned, or the reason for a failure: koffi does not support this machine, or the library has
+ * no such function.
  */
 export function bindKoffi<Koffi, Bound>(bind: (koffi: Koffi) => Bound): Bound | Error {
   const { module, error } = loadKoffi();
@@ -22,9 +22,10 @@ export function bindKoffi<Koffi, Bound>(bind: (koffi: Koffi) => Bound): Bound | 
 }
 
 /**
- * Loads `koffi`. If that fails, it loads the package with koffi's binary for this platform, which has the same
- * functions. The fallback serves deployments that a file tracer built. Such deployments leave out the package `koffi`,
- * because its code makes @vercel/nft fail in a pnpm project. That package does nothing but choose the binary (ADR 247).
+ * Loads `koffi`. If that fails, loads the package with koffi's binary for this platform, which has the same functions.
+ * The fallback serves deployments that a file tracer built. Such deployments leave out the package `koffi`, because
+ * that package's code makes @vercel/nft fail in a pnpm project. The package `koffi` does nothing but choose the binary
+ * (ADR 247).
  */
 function loadKoffi(): OptionalModule {
   const koffi = loadOptionalModule('koffi');
@@ -38,7 +39,7 @@ function loadKoffi(): OptionalModule {
 
 const bindings: (() => unknown)[] = [];
 
-/** Memoises `load`, which runs once per thread: at the first call of the result, or in `bindAllNow`. */
+/** Memoises `load`, which runs once per thread: at the first call of the returned function, or in `bindAllNow`. */
 export function boundOnce<Bound extends object>(load: () => Bound): () => Bound {
   let loaded: Bound | undefined;
   const get = (): Bound => {
@@ -50,8 +51,9 @@ export function boundOnce<Bound extends object>(load: () => Bound): () => Bound 
 }
 
 /**
- * Binds all native functions now. A worker thread calls this before it reports readiness, after which a process exit
- * may terminate the thread at any point. koffi aborts the process if that happens while it binds a function.
+ * Binds all native functions now. A worker thread calls this before it reports readiness, because from then on a
+ * process exit may terminate the thread at any point. koffi aborts the process if a thread is terminated while binding
+ * a function.
  */
 export function bindAllNow(): void {
   for (const get of bindings) {

@@ -32,8 +32,8 @@ const LINKS_MAX = 40;
 const { O_CREAT, O_EXCL, O_NOFOLLOW = 0 } = fs.constants;
 
 /**
- * Returns the modes for a new file or directory. `access` is undefined in tools, which have no such setting. Their
- * files are private, except in a directory that was created for a group.
+ * Returns the modes for a new file or directory. `access` is undefined in tools, which have no such setting. The files
+ * of tools are private, except in a directory that was created for a group.
  */
 export function modesFor(name: string, access: FileAccess | undefined): Modes {
   if (access !== undefined) {
@@ -94,8 +94,8 @@ function createFile(name: string, flags: number, { file, ignoresUmask }: Modes):
 
 /**
  * Rejects a path that leads through a symbolic link that an attacker may have placed. Below a directory such as
- * /dev/shm, any user can put a link at a path that this process will use. Linux rejects such links too, but only if it
- * is configured to, and not in `realpath`.
+ * /dev/shm, any user can put a link at a path that this process will use. Linux rejects such links too, but only if
+ * configured to do so, and not in `realpath`.
  *
  * @throws AeronError FILE_ACCESS if the path leads through a link of another user, below a directory in which all users
  * can write.
@@ -136,7 +136,7 @@ export interface FoundFile {
  */
 export function findOwnedFileInParents(moduleUrl: string, name: string): FoundFile | undefined {
   const url = new URL(moduleUrl);
-  // For a missing module the search is skipped, so that its import reports the real problem.
+  // For a missing module the search is skipped, so that importing the module reports the real problem.
   let directory = fs.existsSync(url) ? fs.realpathSync(url) : path.sep;
   while (directory !== path.dirname(directory)) {
     directory = path.dirname(directory);

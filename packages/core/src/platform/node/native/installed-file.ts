@@ -10,7 +10,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 const NODE_MODULES = '/node_modules/';
 
 /**
- * Returns the URL of a module's installed file, or the bundle's URL if the bundler did not preserve the former.
+ * Returns the URL of a module's installed file, or the bundle's URL if the bundler did not preserve the original URL.
  *
  * @param moduleUrl `import.meta.url` of the module. It is undefined in esbuild's CommonJS bundles.
  */
@@ -25,11 +25,11 @@ export function installedUrl(moduleUrl: string | undefined): string {
 }
 
 /**
- * Finds a module after its deployment was moved. webpack writes into the bundle the URL that the module had at build
- * time, which is then wrong. A deployment moves the bundle and `node_modules` together, so this function searches the
+ * Finds a module after its deployment was moved. webpack writes the module's build-time URL into the bundle, and that
+ * URL is wrong after a move. A deployment moves the bundle and `node_modules` together, so this function searches the
  * directories above the bundle, as Node does for a package.
  *
- * @returns the module's current URL, or `builtUrl` if its directory is not found.
+ * @returns the module's current URL, or `builtUrl` if the module's directory is not found.
  */
 export function movedUrl(builtUrl: string, bundleUrl: string, exists: (directory: URL) => boolean): string {
   const start = builtUrl.indexOf(NODE_MODULES);
@@ -47,7 +47,7 @@ export function movedUrl(builtUrl: string, bundleUrl: string, exists: (directory
   }
 }
 
-// The path of pnpm's store. Turbopack copies packages from it, but not the symbolic links between them.
+// The path of pnpm's store. Turbopack copies packages from the store, but not the symbolic links between them.
 
 const PNPM_STORE = '/node_modules/.pnpm/';
 

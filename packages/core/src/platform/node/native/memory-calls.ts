@@ -41,6 +41,6 @@ export interface NativeMemory {
   reserve(descriptor: number, offset: number, length: number): string | undefined;
   view(address: bigint, length: number): ArrayBuffer;
   pageSize(): number;
-  /** Name of the last error (`EINVAL`). Call it directly after the function that failed. */
+  /** Name of the last error (`EINVAL`). Call this method directly after the function that failed. */
   errorCode(): string;
 }

@@ -64,8 +64,8 @@ function load(): NativeMemory | Error {
 
 function bind(koffi: Koffi): NativeMemory {
   const library = koffi.load(null);
-  // Prefers the symbol with the suffix `64`, because the one without it has 32-bit offsets on 32-bit machines. On
-  // 64-bit machines, both are the same.
+  // Prefers the symbol with the suffix `64`, because the symbol without the suffix has 32-bit offsets on 32-bit
+  // machines. On 64-bit machines, both are the same.
   const find = (result: string, name: string, parameters: string): Call | undefined => {
     for (const symbol of [`${name}64`, name]) {
       try {
@@ -91,8 +91,8 @@ function bind(koffi: Koffi): NativeMemory {
   const syncFlag = MS_SYNC_BY_PLATFORM[process.platform] ?? 0;
   const replaceFlags = REPLACE_FLAGS_BY_PLATFORM[process.platform] ?? 0;
   const noReserve = process.platform === 'linux' ? MAP_NO_RESERVE_LINUX : 0;
-  // Probe with invalid advice, which real Linux rejects. QEMU's user mode ignores all `madvise` calls and reports
-  // success, so discarding pages there would leave old frames in a log.
+  // Test `madvise` with invalid advice, which real Linux rejects. QEMU's user mode ignores all `madvise` calls and
+  // reports success, so discarding pages there would leave old frames in a log.
   const canDiscard = process.platform === 'linux' && madvise(null, 0, INVALID_ADVICE) !== 0;
   const isFailed = (address: unknown): boolean =>
     address === null || BigInt.asIntN(addressBits, address as bigint) === -1n;
@@ -142,9 +142,9 @@ function bind(koffi: Koffi): NativeMemory {
 }
 
 /**
- * On Linux, a read-only mapping is private and writable. It shows the changes of others like a shared one, but an
- * accidental write changes a private copy instead of crashing the process. On other platforms, private mappings may not
- * show the changes of others.
+ * On Linux, a read-only mapping is private and writable. Such a mapping shows the writes of other processes as a shared
+ * mapping does, but an accidental write changes a private copy instead of crashing the process. On other platforms,
+ * private mappings may not show those writes.
  */
 function protectionAndFlags(isWritable: boolean): { protection: number; flags: number } {
   if (isWritable) {

@@ -27,8 +27,8 @@ export interface NativeSockets {
   inetPton(family: number, text: string, target: number): number;
   inetNtop(family: number, source: number, target: number, length: number): string | null;
   /**
-   * Returns the address of a view. Its memory must not move: that holds for mapped memory, and for views of more than
-   * 64 bytes.
+   * Returns the address of a view. The view's memory must not move. That is guaranteed for mapped memory, and for views
+   * of more than 64 bytes.
    */
   addressOf(memory: Uint8Array, value: number, length: number): number;
   errno(): number;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Releases descriptors and mappings when a worker thread exits. They belong to the process, so they would outlive the
- * thread, and a terminated thread can't run JavaScript to release them. This module therefore uses Node's native
- * cleanup hooks, which are still called, each with one argument. See docs/internals/transport.md#files-and-processes.
+ * Releases descriptors and mappings when a worker thread exits. These resources belong to the process, so they would
+ * outlive the thread, and a terminated thread can't run JavaScript to release them. This module therefore uses Node's
+ * native cleanup hooks, which run even for a terminated thread. Each hook gets one argument. See
+ * docs/internals/transport.md#files-and-processes.
  */
 import { isMainThread } from 'node:worker_threads';
 import { bindKoffi, boundOnce } from './bind-koffi.ts';
@@ -32,7 +33,9 @@ const DESTROY_BACKING_STORE = '_ZN2v812BackingStoreD1Ev';
 
 const loadHooks = boundOnce(load);
 
-/** Closes the descriptor when this thread exits. Call `cancelCloseAtThreadExit` before closing it yourself. */
+/**
+ * Closes the descriptor when this thread exits. Call `cancelCloseAtThreadExit` before closing the descriptor yourself.
+ */
 export function closeAtThreadExit(descriptor: number): void {
   hooks()?.addClose(descriptor);
 }
@@ -52,7 +55,7 @@ export function unmapAtThreadExit(address: bigint, length: number): (() => void)
 }
 
 /**
- * Returns the hooks, or undefined on platforms where they are not known to work. It also returns undefined on the main
+ * Returns the hooks, or undefined on platforms where they are not known to work. Also returns undefined on the main
  * thread, which needs no hooks because it exits with the process.
  */
 function hooks(): Hooks | undefined {
@@ -84,8 +87,8 @@ function bind(koffi: Koffi): Hooks {
   return {
     addClose: (descriptor) => void add(env, close, descriptor),
     removeClose: (descriptor) => void remove(env, close, descriptor),
-    // munmap needs two arguments, but a hook gets only one. So the hook is the destructor of a V8 backing store, which
-    // holds the address and the length, and passes both to munmap as its deleter.
+    // munmap needs two arguments, but a hook gets only one. So the hook is the destructor of a V8 backing store, whose
+    // deleter is munmap. The backing store holds the address and the length, and passes both to its deleter.
     addUnmap: (address, length) => {
       const { store } = newStore(address, length, munmap, null) as { readonly store: unknown };
       add(env, destructor, store);

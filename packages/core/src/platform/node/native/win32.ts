@@ -17,7 +17,7 @@ export interface Win32 {
 }
 
 const MEMORY_PAGE_LENGTH = 4096;
-/** The allocation granularity of Windows: the file offset and the address of a view are multiples of it. */
+/** The allocation granularity of Windows: the file offset and the address of a view are multiples of this value. */
 const VIEW_ALIGNMENT = 64 * 1024;
 const PAGE_READONLY = 2;
 const PAGE_READWRITE = 4;
@@ -25,8 +25,8 @@ const FILE_MAP_WRITE = 2;
 const FILE_MAP_READ = 4;
 const LOCK_EXCLUSIVE_NO_WAIT = 3;
 /**
- * The high word of the offset of the locked byte. A Windows lock keeps other processes from reading and writing its
- * range, so the byte lies far beyond the end of any file.
+ * The high word of the offset of the locked byte. A Windows lock keeps other processes from reading and writing the
+ * locked range, so the byte lies far beyond the end of any file.
  */
 const LOCKED_OFFSET_HIGH = 2 ** 30;
 const ERROR_LOCK_VIOLATION = 33;
