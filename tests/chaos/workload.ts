@@ -3,7 +3,7 @@ import type { ChaosMachine } from './machine.ts';
 
 /**
  * The errors that the faults of a round may cause. With one member partitioned and the disk of another one full, no
- * majority has its reserve (docs/internals/recovery.md#low-disks). After each round, calls must succeed again.
+ * majority has its reserve (docs/internals/recovery.md#low-disk-space). After each round, calls must succeed again.
  */
 export const FAULT_CODES: readonly string[] = ['TIMEOUT', 'DISK_FULL'];
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * In an archive with keys, a recording belongs to its key, and the archive lends its own key to no client. See
- * docs/internals/archive.md#rights.
+ * docs/internals/archive.md#permissions.
  */
 import { ArchiveClient, type ArchiveOptions } from '@aeron/archive';
 import { compact } from '@aeron/archive/tool';

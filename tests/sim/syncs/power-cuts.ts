@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Cuts the power at each step of a script. The script runs only once, because each cut strikes a copy of its disk. See
- * docs/internals/testing.md#power-cuts.
+ * docs/internals/testing.md#power-failures.
  */
 
 import { type Platform, type Task, toError } from '@aeron/core/internal';

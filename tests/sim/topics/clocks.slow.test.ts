@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A topic server whose wall clock is ahead for a while. See docs/internals/typed-services.md#wrong-clocks. */
+/** A topic server whose wall clock is ahead for a while. See docs/internals/typed-services.md#clock-skew. */
 import { range, run, type TopicsFixture, texts } from './fixture.ts';
 
 const DAY_MS = 86_400_000;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * At a full disk a typed service rejects commands that need space, and serves all else. See
- * docs/internals/recovery.md#low-disks.
+ * docs/internals/recovery.md#low-disk-space.
  */
 import { healthOf } from '@aeron/cluster/launcher/node-health';
 import type { SimulatedNode } from '@aeron/cluster/testing';

@@ -3,7 +3,7 @@
  * Decides what remains of a recording after a crash, from the facts that recording-end.ts has gathered. It touches no
  * file. The first matching rule of `END_ROWS` decides where the recording ends. For a protected recording, each
  * matching rule of `CORRUPTION_ROWS` adds to the recorded corruption. See
- * docs/internals/archive.md#repair-at-the-start.
+ * docs/internals/archive.md#repair-at-startup.
  *
  * Everything before the durable position was synced, so each fault there is corruption. A fault after that position
  * counts as a harmless torn tail only if it looks like an unfinished write. Any other fault is corruption too, because

@@ -2,7 +2,7 @@
 /**
  * The owner of a recording is stored as the last word of its source identity, which Java Aeron only copies and
  * displays. It is thus written with the catalog entry, and survives any change by either implementation. See
- * docs/internals/archive.md#rights.
+ * docs/internals/archive.md#permissions.
  */
 
 const OWNER_PREFIX = ' owner=';

@@ -2,7 +2,7 @@
 /**
  * Explains what a member waits for while it neither leads nor follows. The cause comes from persistent conditions, such
  * as an unreachable member, because each retry of an election resets the election state. See
- * docs/internals/recovery.md#one-incident-one-cause.
+ * docs/internals/recovery.md#root-cause-reporting.
  */
 import { type MessageText, withFields } from '@aeron/core/internal';
 import type { Voters } from './configuration.ts';

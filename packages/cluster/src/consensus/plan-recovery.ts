@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Assesses the data on a member's disk: whether something is missing, and if not, what the member loads. The first row
- * of `RULES` that applies determines the result. See docs/internals/recovery.md#the-start.
+ * of `RULES` that applies determines the result. See docs/internals/recovery.md#startup.
  */
 import { assert } from '@aeron/core/internal';
 import { type LogTerm, withoutEmptyTerms } from './log-terms.ts';
@@ -140,7 +140,7 @@ const RULES = {
   LOG_CORRUPT: ({ logCorruption }) =>
     logCorruption !== undefined && needsRepair(logCorruption.isEndKnown ? 'CORRUPT' : 'LOST', logCorruption.reason),
   // A stored term can be missing from the log if the archive's files have reverted to an older state. That brings back
-  // entries that the member had truncated. See docs/internals/recovery.md#the-start.
+  // entries that the member had truncated. See docs/internals/recovery.md#startup.
   TERM_MISSING: ({ terms }) => {
     const { stored } = terms.find(({ logged }) => logged === undefined) ?? {};
     const details = `leadershipTermId=${stored?.leadershipTermId} position=${stored?.termBaseLogPosition}`;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The decision at each member startup. The member continues, bootstraps an incarnation, joins an incarnation, is
- * repaired, or refuses to start. See docs/internals/recovery.md#the-start.
+ * repaired, or refuses to start. See docs/internals/recovery.md#startup.
  *
  * `identify` needs only the directory and the settings, and determines which member starts. `planStart` also uses the
  * other members' probe replies. In both functions, the first case that applies decides.

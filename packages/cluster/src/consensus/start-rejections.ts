@@ -2,7 +2,7 @@
 /**
  * The reasons why a member refuses to start, and what the operator can do about each. In the randomised tests, a
  * simulated operator finds these fixes in the error messages and applies them. So each fix must work for every
- * rejection that offers it. See docs/internals/recovery.md#the-start and docs/internals/testing.md#testing-advice.
+ * rejection that offers it. See docs/internals/recovery.md#startup and docs/internals/testing.md#testing-advice.
  */
 import { ConfigurationError } from '@aeron/core';
 

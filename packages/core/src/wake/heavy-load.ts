@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Detects that a thread moves so many bytes that it should poll instead of being woken
- * (docs/internals/transport.md#who-polls). If cores are scarce, a woken thread preempts its producer. The producer then
- * sends only a few messages between two wake-ups.
+ * (docs/internals/transport.md#polling-fallback). If cores are scarce, a woken thread preempts its producer. The
+ * producer then sends only a few messages between two wake-ups.
  */
 import type { Clock } from '../platform/platform.ts';
 

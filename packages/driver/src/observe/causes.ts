@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Lists symptoms under their cause. See docs/internals/recovery.md#one-incident-one-cause. */
+/** Lists symptoms under their cause. See docs/internals/recovery.md#root-cause-reporting. */
 import type { Cluster } from './clusters.ts';
 import { type DriverState, type Finding, type LoggedError, RECENT_MS, SEVERITIES } from './driver-state.ts';
 import type { FindingCode } from './finding-codes.ts';

@@ -2,7 +2,7 @@
 /**
  * The table of built-in calls, which every typed service supports. The rows decide how a call's fields and permissions
  * are checked, how it is validated, and what it does on a full disk. The client's types and `docs/reference/CALLS.md`
- * are derived from them too. See docs/internals/typed-services.md#rights-and-quotas.
+ * are derived from them too. See docs/internals/typed-services.md#permissions-and-quotas.
  */
 
 import { LOSS, type Verified } from './corruption.ts';

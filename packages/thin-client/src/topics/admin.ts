@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Administrative calls: for permissions (docs/internals/typed-services.md#rights-and-quotas), corruption
+ * Administrative calls: for permissions (docs/internals/typed-services.md#permissions-and-quotas), corruption
  * (docs/internals/typed-services.md#topics), and stuck consumers (docs/internals/typed-services.md#consumers).
  */
 

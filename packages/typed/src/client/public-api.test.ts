@@ -46,7 +46,7 @@ const INTERNAL_NAMES = [
   'SUPPORTED_LEVELS',
   'SupportedLevels',
   'requireFeatureLevel',
-  // The level of the disks reaches only typed services (docs/internals/recovery.md#low-disks).
+  // The level of the disks reaches only typed services (docs/internals/recovery.md#low-disk-space).
   'DiskLevel',
   'DISK_OK',
   'DISK_EXHAUSTED',

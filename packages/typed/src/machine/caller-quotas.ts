@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The quota of each caller for the resources in `RESOURCES`, so that no caller can use up what the others need. See
- * docs/internals/typed-services.md#rights-and-quotas. docs/reference/LIMITS.md compares the three kinds of quotas.
+ * docs/internals/typed-services.md#permissions-and-quotas. docs/reference/LIMITS.md compares the three kinds of quotas.
  */
 import { type MessageText, withFields } from '@aeron/core/internal';
 import { RESOURCES, type Resource } from '@aeron/service-protocol/internal';

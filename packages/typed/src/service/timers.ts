@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Runs the timers of a service. While disk space is low, the timers that need space are postponed, and keep their
- * order. See docs/internals/recovery.md#low-disks.
+ * order. See docs/internals/recovery.md#low-disk-space.
  */
 import {
   DISK_LEVEL_TIMER_IDS,

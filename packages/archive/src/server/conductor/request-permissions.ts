@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Lists the permission that each archive request needs, and builds the subjects for the authorisation service. A new
- * request does not compile until it has a row here. See docs/internals/archive.md#rights.
+ * request does not compile until it has a row here. See docs/internals/archive.md#permissions.
  */
 
 import type { AuthorisationSubject } from '@aeron/client/low-level';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Derives a client's permissions in an archive from its security key, without I/O. An authorisation service can only
- * remove permissions, and only a grant adds them. See docs/internals/archive.md#rights.
+ * remove permissions, and only a grant adds them. See docs/internals/archive.md#permissions.
  */
 
 import type { AuthorisationSubject } from '@aeron/client/low-level';

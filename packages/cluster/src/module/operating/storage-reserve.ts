@@ -3,7 +3,7 @@
  * Each member measures its free disk space. The leader stops all growth of the data unless a majority of the members
  * have at least the disk reserve free. A service with typed calls is notified of the stop by a log entry, and continues
  * to run the calls that need no space. Any other service gets no messages during that time. See
- * docs/internals/recovery.md#low-disks.
+ * docs/internals/recovery.md#low-disk-space.
  */
 import { ActiveProblems, AeronError, withFields } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';

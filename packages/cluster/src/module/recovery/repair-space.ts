@@ -3,7 +3,7 @@
  * Frees disk space for an installation of snapshots. If a member has space for both the old and the new data, it keeps
  * the old data until it switches to the new. Otherwise it deletes the old data first. Even then it remembers its votes
  * and where its log ended, so it is like a member whose snapshots are corrupt. See
- * docs/internals/recovery.md#low-disks.
+ * docs/internals/recovery.md#low-disk-space.
  */
 import { ArchiveError } from '@aeron/archive';
 import { segmentBasePosition } from '@aeron/archive/internal';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Starts a member. docs/internals/recovery.md#the-start walks through it.
+ * Starts a member. docs/internals/recovery.md#startup walks through it.
  *
  *     gather ─▶ decide ─▶ load the snapshots ─▶ wait for the services
  *        ▲         │ data is missing

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Administrative commands: permissions, the removal of a caller (docs/internals/typed-services.md#rights-and-quotas),
+ * Administrative commands: permissions, caller removal (docs/internals/typed-services.md#permissions-and-quotas),
  * and the loss of messages (docs/internals/typed-services.md#topics).
  */
 

@@ -2,7 +2,7 @@
 /**
  * Decides whether a caller may make a built-in call, and which events it sees. Each call passes here before any other
  * code reads its input: in the log, in validation, and at a standby. See
- * docs/internals/typed-services.md#rights-and-quotas.
+ * docs/internals/typed-services.md#permissions-and-quotas.
  */
 
 import type { ClientSession } from '@aeron/cluster';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The permissions that an operator granted. They are replicated, so a change needs no restart. See
- * docs/internals/typed-services.md#rights-and-quotas.
+ * docs/internals/typed-services.md#permissions-and-quotas.
  */
 import { EVERY_CALLER, type Grant, type TopicPermission } from '@aeron/service-protocol/internal';
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tracks each owner's usage of topic resources. See docs/internals/typed-services.md#rights-and-quotas. */
+/** Tracks each owner's usage of topic resources. See docs/internals/typed-services.md#permissions-and-quotas. */
 
 import { DISK_OK } from '@aeron/cluster/internal';
 import { assert } from '@aeron/core/internal';

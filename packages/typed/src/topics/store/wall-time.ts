@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * What the log records about the offset between cluster time and the wall clocks. Cluster time never goes back, so it
- * stays ahead after a leader whose clock was ahead. See docs/internals/typed-services.md#wrong-clocks.
+ * stays ahead after a leader whose clock was ahead. See docs/internals/typed-services.md#clock-skew.
  */
 import { DELETION_DELAY_MS, LARGE_STEP_MS } from '@aeron/core/internal';
 
