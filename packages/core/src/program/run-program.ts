@@ -48,7 +48,7 @@ export interface ProgramContext<T extends SettingsTable = SettingsTable> extends
   readonly signal: AbortSignal;
   /** Prints a result to standard output: as text, or with `--json` as an object. */
   readonly print: Print;
-  /** The logger for the servers that the program launches. It follows `--log-level` and `--log-format`. */
+  /** The logger for the servers that the program launches. The logger follows `--log-level` and `--log-format`. */
   readonly logger: StandardLogger;
   /** Writes the command's own log messages. */
   readonly programLogger: ComponentLogger;
@@ -56,9 +56,9 @@ export interface ProgramContext<T extends SettingsTable = SettingsTable> extends
 
 export interface Program<T extends SettingsTable = SettingsTable> extends CommandLineDefinition<T> {
   /**
-   * The directory of the preset properties files. If it is given, each argument names a properties file or a preset. If
-   * the program has its own `arguments`, this applies only to arguments that end with `.properties`, and `run` does not
-   * get those.
+   * The directory of the preset properties files. If this directory is given, each argument names a properties file or
+   * a preset. If the program has its own `arguments`, this applies only to arguments that end with `.properties`, and
+   * `run` does not get those arguments.
    */
   readonly presets?: URL;
   /**
@@ -73,7 +73,7 @@ export interface Program<T extends SettingsTable = SettingsTable> extends Comman
   readonly onlyLogs?: boolean;
   /** Whether these arguments make the program run a driver, an archive or a member, which can log events. */
   readonly logsEvents?: (args: readonly string[]) => boolean;
-  /** Returns advice for the user on how to fix an error, or undefined if there is none beyond the message. */
+  /** Returns advice for the user on how to fix an error, or undefined if the error message says everything. */
   readonly advise?: (error: Error) => readonly string[] | undefined;
   /**
    * Does the work.
@@ -97,8 +97,8 @@ export async function runProgram<T extends SettingsTable>(
   process.stdout.on('error', isServer ? () => undefined : onOutputError);
   process.stderr.on('error', () => undefined); // there is nowhere left to report it
   if (!isServer) {
-    // Install the handler only for tools: it prints the stack trace only with --stack-trace. A server must always log
-    // the stack trace of a crash, which may be impossible to reproduce.
+    // Install this handler only for tools, because the handler prints the stack trace only with --stack-trace. A server
+    // must always log the stack trace of a crash, which may be impossible to reproduce.
     process.on('uncaughtException', (thrown) => process.exit(report(thrown)));
   }
   let interruptedExitCode: number | undefined;
@@ -126,7 +126,7 @@ export async function runProgram<T extends SettingsTable>(
       status = EXIT_FAILURE;
     }
   }
-  // A command that finished its work despite a signal exits with success, so that a script does not retry it.
+  // A command that finished its work despite a signal exits with success, so that a script does not retry the command.
   process.exitCode = status === EXIT_SUCCESS ? status : (interruptedExitCode ?? status ?? EXIT_SUCCESS);
   if (isServer) {
     exitDespiteBlockedOutput();
@@ -235,7 +235,7 @@ async function prepare<T extends SettingsTable>(
 
 /**
  * Loads @aeron/agent if the settings enable event logging, so that no `--import` option is needed. If that package is
- * not installed, each component reports that at startup.
+ * not installed, each component logs a warning at startup.
  */
 async function startEventLog(settings: ProgramSettings): Promise<void> {
   const variables = Object.entries(settings.environment);
@@ -270,7 +270,7 @@ function misspeltNameWarnings(
 ): string[] {
   const rows = [settings, ...otherSettings].flatMap((table) => Object.values(table?.rows ?? {}));
   const knownNames = rows.flatMap(({ property }) => property ?? []);
-  // A property also sets its environment variable, so the case of its letters does not matter, as in the C driver.
+  // A property also sets its environment variable, so property names are case-insensitive, as in the C driver.
   const variables = new Set(rows.map(environmentName));
   const unknown = names.filter((given) => !variables.has(environmentNameOf(given)));
   return findMisspeltNames(unknown, knownNames).map(

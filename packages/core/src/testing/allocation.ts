@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Measures how much a call allocates on the JavaScript heap. Tests only: it compares the size of the heap before and
- * after batches of calls, so nothing else should run concurrently.
+ * Measures how much a call allocates on the JavaScript heap. For tests only. The measurement compares the size of the
+ * heap before and after batches of calls, so nothing else should run concurrently.
  */
 
 const WARM_UP_CALLS = 10_000;
@@ -15,7 +15,7 @@ const PREDICTABLE = '--predictable';
 
 /**
  * Measures how much `operation` allocates. Interpreted code boxes numbers, so the operation is called repeatedly until
- * V8 has compiled it and it allocates nothing. An operation that really allocates is called `calls` times, after a
+ * V8 has compiled it and the allocations stop. An operation that really allocates is called `calls` times, after a
  * warm-up.
  *
  * @param enough the threshold in bytes per call below which a batch counts as allocation-free.

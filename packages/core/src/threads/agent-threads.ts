@@ -32,8 +32,8 @@ export class AgentThreads {
         if (thread.isClosing) {
           return; // `close` rejects with this failure
         }
-        // TERMINATED is not reported again. It means that the agent terminated itself, and has already passed its error
-        // to the handler.
+        // TERMINATED is not reported again. That code means that the agent terminated itself, and has already passed
+        // its error to the handler.
         if (!isAeronError(failure, 'TERMINATED')) {
           onError(failure);
         }
@@ -69,13 +69,13 @@ export class AgentThreads {
     return threads;
   }
 
-  /** Closes the threads one after the other. @throws Error of the first that failed or did not exit in time. */
+  /** Closes the threads one after the other. @throws Error of the first thread that failed or did not exit in time. */
   async close(): Promise<void> {
     let problem: unknown;
     for (const thread of this.#threads) {
       await thread.close().catch((error: unknown) => {
-        // TERMINATED is ignored. It means that the agent has already closed itself, and has passed its error to the
-        // handler.
+        // TERMINATED is ignored. That code means that the agent has already closed itself, and has passed its error to
+        // the handler.
         if (!isAeronError(error, 'TERMINATED')) {
           problem ??= error;
         }

@@ -69,7 +69,7 @@ export class LocalServer implements RunningServer {
 
   /**
    * Closes the agent of this thread synchronously, because the thread is about to exit. If the server has further
-   * threads, the thread that spawned them closes them and then releases the files; see `startServerThread`.
+   * threads, their parent thread closes them and then releases the files; see `startServerThread`.
    */
   closeNow(): void {
     this.#isClosing = true;

@@ -12,9 +12,9 @@ import { ThreadOwnerRunner } from './thread-owner-runner.ts';
 import { WakeIdleStrategy } from './wake-idle.ts';
 
 /**
- * How an agent shares its thread. A `cooperative` agent never blocks the event loop. An `owner` blocks it for up to 20
- * ms at a time, which allows shorter idle times and uses less CPU. Use `owner` in worker threads, and in processes that
- * do nothing else.
+ * How an agent shares its thread. A `cooperative` agent never blocks the event loop. An `owner` blocks the event loop
+ * for up to 20 ms at a time, which allows shorter idle times and uses less CPU. Use `owner` in worker threads, and in
+ * processes that do nothing else.
  */
 export type ThreadSharing = 'cooperative' | 'owner';
 
@@ -23,7 +23,7 @@ export interface RunAgentOptions {
   readonly idleStrategy: IdleStrategy;
   /**
    * Whether the agent's large work counts are numbers of bytes. If so, the idle strategy `wake` can detect a heavy
-   * load, and polls during it. Default false.
+   * load, and polls while that load lasts. Default false.
    */
   readonly countsBytes?: boolean | undefined;
   readonly errorHandler: ErrorHandler;
@@ -38,13 +38,13 @@ export interface RunningAgent {
   close(): Promise<void>;
   /** Closes the agent synchronously, even if called from within a duty cycle. Idempotent. */
   closeNow(): void;
-  /** Wakes the agent if it is idling. Call it when there is work for the agent. */
+  /** Wakes the agent if it is idling. Call this method when there is work for the agent. */
   wake(): void;
 }
 
 /**
- * The platform for all agents of one thread. It tells the runner when the agents need the event loop, and wakes the
- * runner when a datagram arrives.
+ * The platform for all agents of one thread. This platform tells the runner when the agents need the event loop, and
+ * wakes the runner when a datagram arrives.
  */
 export interface ThreadPlatform extends Platform {
   readonly eventLoop: EventLoopUsage;
@@ -131,9 +131,9 @@ function start(
   return runner;
 }
 
-// Tracks what the agents of a thread wait for on its event loop: datagrams (with the dgram transport), name lookups and
-// background syncs of files. While they wait for none of these, the thread may block instead of returning to the event
-// loop. Blocking costs half as much, and allows shorter idle times than timers do.
+// Tracks what the agents of a thread wait for on the thread's event loop: datagrams (with the dgram transport), name
+// lookups and background syncs of files. While the agents wait for none of these, the thread may block instead of
+// returning to the event loop. Blocking costs half as much, and allows shorter idle times than timers do.
 
 type AgentPlatform = Pick<Platform, 'datagrams' | 'dns' | 'files'>;
 
@@ -181,7 +181,7 @@ export class EventLoopUsage {
     return this.isNeededForNetwork || this.#platform.files.pendingSyncCount > 0;
   }
 
-  /** Whether the event loop must run for sockets or DNS lookups. Unlike `isNeeded`, it ignores file syncs. */
+  /** Whether the event loop must run for sockets or DNS lookups. Unlike `isNeeded`, this getter ignores file syncs. */
   get isNeededForNetwork(): boolean {
     const { datagrams } = this.#platform;
     if (this.#lookups.length > 0) {

@@ -24,7 +24,7 @@ export interface ServerThread<Data, Message> {
   readonly log: ThreadLog;
   /** Sends a message to the owner. */
   post(message: Message): void;
-  /** Calls the owner's `onCall` handler, and resolves when that has finished. Make only one call at a time. */
+  /** Calls the owner's `onCall` handler, and resolves when the handler has finished. Make only one call at a time. */
   callOwner(): Promise<void>;
   /** Wraps this thread's platform for the server. The returned platform asks the owner to start any further threads. */
   platform(base: Platform): Platform;
@@ -33,8 +33,8 @@ export interface ServerThread<Data, Message> {
 export interface StartedServer {
   readonly server: Pick<LocalServer, 'closed' | 'close' | 'closeNow'> & Partial<Pick<LocalServer, 'fail'>>;
   /**
-   * Lets the server hand off its work to other servers before it closes. It is called when the server's owner requests
-   * that, and must not reject.
+   * Lets the server hand off its work to other servers before closing. This function is called at the request of the
+   * server's owner, and must not reject.
    */
   readonly prepareClose?: () => Promise<void>;
   /** Plain data about the running server for its owner. */
@@ -42,9 +42,9 @@ export interface StartedServer {
 }
 
 /**
- * Runs a server until its owner closes it. Call it once from the thread's module.
+ * Runs a server until its owner closes it. Call this function once from the thread's module.
  *
- * @param start starts the server with `runServer`. If it fails, the owner gets the error and the thread exits.
+ * @param start starts the server with `runServer`. If `start` fails, the owner gets the error and the thread exits.
  */
 export async function serveServerThread<Data, Message>(
   context: ThreadContext,
@@ -116,10 +116,10 @@ export async function serveServerThread<Data, Message>(
 
 /**
  * Runs some agents of a server until the owner of the thread closes them. If they stop before that, the thread has
- * failed. Call it once from the thread's module.
+ * failed. Call this function once from the thread's module.
  *
- * @param start starts the agents with `runAgent`. It gets the data of the thread's spec, and the means to pass errors
- * and log messages to the owner. If it fails, the owner gets the error and the thread exits.
+ * @param start starts the agents with `runAgent`. It gets the `data` of the thread's spec, and callbacks that pass
+ * errors and log messages to the owner. If `start` fails, the owner gets the error and the thread exits.
  */
 export function serveAgentThread<Data>(
   context: ThreadContext,

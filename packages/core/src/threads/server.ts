@@ -32,7 +32,8 @@ export interface Server {
 
 export interface RunningServer {
   /**
-   * Resolves when the server has closed and released its files. Rejects if it has failed. Rejections need no handler.
+   * Resolves when the server has closed and released its files. Rejects if the server has failed. Rejections need no
+   * handler.
    */
   readonly closed: Promise<void>;
   /** Closes the server. @returns `closed`. Idempotent. */

@@ -10,12 +10,17 @@ import {
 } from '@aeron/base/internal';
 import type { FromThread } from './thread-messages.ts';
 
-/** The maximum number of log messages that the parent thread has not consumed yet. It bounds their memory. */
+/**
+ * The maximum number of log messages that the parent thread has not consumed yet. The limit bounds the memory of the
+ * queue.
+ */
 const MAX_WAITING_COUNT = 1000;
 const OVERDUE_MS = 1000;
 
 export class ThreadLog {
-  /** Forwards to the parent thread. It throws if the queue is full, so that `ComponentLogger` counts the drop. */
+  /**
+   * Forwards to the parent thread. This logger throws if the queue is full, so that `ComponentLogger` counts the drop.
+   */
   readonly logger: Logger = loggerFromSink((record) => this.#send(record));
   /** A logger for the warnings and errors that the parent thread does not consume within `OVERDUE_MS`. */
   fallback: Logger | undefined;

@@ -34,8 +34,8 @@ export type FromThread =
 export type ToThread =
   | { readonly kind: 'close' }
   /**
-   * Sent before `close`. It asks the server to hand off its work to other servers, but to keep running. The server
-   * responds with `prepared`.
+   * Sent before `close`. This message asks the server to hand off its work to other servers, but to keep running. The
+   * server responds with `prepared`.
    */
   | { readonly kind: 'prepare-close' }
   /** Closes the server because of an external error. */

@@ -2,8 +2,8 @@
 /**
  * Runs an agent in a thread that has nothing else to do. The thread parks as the idle strategy decides, and returns to
  * the event loop every few milliseconds, because messages, signals and the clean-up of unmapped memory arrive there.
- * While the agent waits for something on the event loop (see EventLoopUsage), the runner returns to it whenever the
- * agent idles, and often while it works.
+ * While the agent waits for something on the event loop (see EventLoopUsage), the runner returns to the event loop
+ * whenever the agent idles, and often while the agent works.
  */
 
 import { toError } from '@aeron/base/internal';
@@ -44,7 +44,7 @@ export interface ThreadOwnerOptions extends AgentInvokerOptions {
    * default, the runner uses the platform's `park`.
    */
   readonly wait?: () => ((durationNs: number) => void) | undefined;
-  /** Lets other threads wake this one. With it, a wake-up signal or an event-loop event ends a park early. */
+  /** Lets other threads wake this one. With a sleeper, a wake-up signal or an event-loop event ends a park early. */
   readonly sleeper?: Sleeper | undefined;
 }
 
@@ -69,8 +69,8 @@ export class ThreadOwnerRunner {
   #isParked = false;
   #isParkLong = false;
   /**
-   * Whether the last long park timed out. If so, the event loop has no I/O pending, so the runner yields to it less
-   * often.
+   * Whether the last long park timed out. If so, the event loop has no I/O pending, so the runner yields to the event
+   * loop less often.
    */
   #isFullyIdle = false;
 
@@ -118,8 +118,8 @@ export class ThreadOwnerRunner {
   }
 
   /**
-   * Resumes the agent early if it is idle and waiting for a timer of the event loop. Call it when there is work for the
-   * agent.
+   * Resumes the agent early if it is idle and waiting for a timer of the event loop. Call this method when there is
+   * work for the agent.
    */
   wake(): void {
     if (this.#isParked) {

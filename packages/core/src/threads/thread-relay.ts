@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets a server in a worker thread start further threads. The owner of the server's thread starts them, on request by
- * message: if the server started them itself, Node would terminate them when the server's thread crashes, and leave
- * their sockets open.
+ * Lets a server in a worker thread start further threads. The owner of the server's thread starts these threads when
+ * the server asks for them by message. If the server started the threads itself, Node would terminate them at a crash
+ * of the server's thread, and leave their sockets open.
  *
  *     server's thread                owner
  *     AgentThreads
@@ -21,7 +21,7 @@ export class RelayedThreads implements Threads {
   readonly #request: (request: ThreadRequest) => void;
   readonly #threads: RelayedThread[] = [];
 
-  /** @param localThreads the threads API of the server's own thread. It is used to park that thread. */
+  /** @param localThreads the threads API of the server's own thread. It provides `park` for that thread. */
   constructor(localThreads: Threads, request: (request: ThreadRequest) => void) {
     this.mayBlock = localThreads.mayBlock;
     this.#localThreads = localThreads;

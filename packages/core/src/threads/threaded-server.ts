@@ -2,7 +2,7 @@
 /**
  * A worker thread that runs a server or some of its agents, seen from the thread that started it. `thread-messages.ts`
  * describes the protocol. The owner also does what a crashed server can't: it closes the other threads of the server,
- * and `onFailure` cleans up its files.
+ * and `onFailure` cleans up the server's files.
  */
 
 import { AeronError, withFields } from '@aeron/base/internal';
@@ -32,12 +32,12 @@ export interface ThreadHandlers {
   readonly logger?: ComponentLogger | undefined;
   /** Receives the messages that the server sends with `post`. */
   readonly onMessage?: (message: unknown) => void;
-  /** Runs when the server calls `callOwner`, which waits for the result. It must not reject. */
+  /** Runs when the server calls `callOwner`, which waits for the result. This handler must not reject. */
   readonly onCall?: () => Promise<void>;
   /**
    * Called if a server fails after its start.
    *
-   * @param hasClosed false if the server has crashed: its files are as it left them.
+   * @param hasClosed false if the server has crashed, so its files were not cleaned up.
    */
   readonly onFailure: (failure: Error, hasClosed: boolean) => void;
 }
@@ -105,7 +105,10 @@ export class ThreadedServer {
     return this.#closeTimer !== undefined;
   }
 
-  /** Waits for `prepareClose` of the server, unless its thread exits or hangs. One call at a time. It never rejects. */
+  /**
+   * Waits for `prepareClose` of the server, unless its thread exits or hangs. Make only one call at a time. Never
+   * rejects.
+   */
   async prepareClose(): Promise<void> {
     if (this.isClosing || this.#hasExited) {
       return;

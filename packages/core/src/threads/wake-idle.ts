@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The idle strategy `wake` for the thread of an agent. Signals and datagrams end each of its parks.
+ * The idle strategy `wake` for the thread of an agent. Signals and datagrams can interrupt every park.
  *
  *     no job is due ─▶ spin, if useful ─────┬─ unsignalled producer ───▶ as `backoff`
  *                                           ├─ a job polls ────────────▶ parks of up to 1 ms
@@ -8,7 +8,7 @@
  *
  * An agent without a schedule polls.
  *
- * Under a heavy load it first idles as `backoff` does, until the parks become long.
+ * Under a heavy load the thread first idles as `backoff` does, until the parks become long.
  */
 
 import type { Agent } from '../agent/agent.ts';
@@ -20,7 +20,7 @@ import { HeavyLoad } from '../wake/heavy-load.ts';
 import { Spin } from '../wake/spin.ts';
 import type { WatchSet } from '../wake/watch-set.ts';
 
-/** The maximum duration of a blocking park. It needs a limit, because event-loop timers do not interrupt a park. */
+/** The maximum duration of a blocking park. A limit is needed, because event-loop timers do not interrupt a park. */
 const MAX_PARK_NS = 100_000_000;
 const FIRST_PARK_NS = 125_000;
 /**

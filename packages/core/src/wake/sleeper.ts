@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets a thread sleep until a wait queue is signalled. It owns one wake pipe, for an agent's thread or a client's
- * schedule, and dispatches the signals of wait queues to the registered watches.
+ * Lets a thread sleep until a wait queue is signalled. A sleeper owns one wake pipe, for an agent's thread or a
+ * client's schedule, and dispatches the signals of wait queues to the registered watches.
  */
 import type { WakePipe } from '../platform/platform.ts';
 import { AWAKE, type ClaimedSlot, type WaitQueueFile } from './wait-queue.ts';
@@ -16,7 +16,10 @@ interface Listener {
 const NO_STATE = new Int32Array(1);
 
 export class Sleeper {
-  /** `words[stateIndex]` is the sleeper's state. Both are public, so that a duty cycle can check it without a call. */
+  /**
+   * `words[stateIndex]` is the sleeper's state. Both are public, so that a duty cycle can check the state without a
+   * call.
+   */
   words: Int32Array = NO_STATE;
   stateIndex = 0;
   /** The watches, by the key of their wait queue. */
@@ -73,7 +76,10 @@ export class Sleeper {
     return this.#claimedSlot?.file.prepareSleep(this.#claimedSlot.slot) ?? true;
   }
 
-  /** Ends the sleep, and fires the watches that were signalled. @returns whether there was a signal. */
+  /**
+   * Ends the sleep, and calls the watches (listeners) whose wait queues were signalled. @returns whether there was a
+   * signal.
+   */
   takeSignals(): boolean {
     return (
       this.words[this.stateIndex] !== AWAKE &&
@@ -82,14 +88,14 @@ export class Sleeper {
   }
 
   /**
-   * The multiplier for the interval of the fallback check for work. It grows with the number of wait queues, so that
-   * these checks take a constant share of CPU time.
+   * The multiplier for the interval of the fallback check for work. The multiplier grows with the number of wait
+   * queues, so that these checks take a constant share of CPU time.
    */
   get fallbackFactor(): number {
     return Math.min(Math.max(this.#listeners.size / KEYS_PER_FALLBACK_INTERVAL, 1), MAX_FALLBACK_FACTOR);
   }
 
-  /** Fires all watches. The owner of this sleeper calls it when releasing the wake pipe. */
+  /** Fires all watches. The owner of this sleeper calls this method when releasing the wake pipe. */
   fireAll(): void {
     for (const key of this.#listeners.keys()) {
       this.#fire(key);

@@ -7,7 +7,7 @@
 import type { Clock, WakePipes } from '../platform/platform.ts';
 
 /**
- * How long a spin polls. The time that other threads use during a yield does not count, because they are often
+ * How long a spin polls. The time that other threads use during a yield does not count, because those threads are often
  * producing the awaited work (docs/internals/transport.md#wake-ups).
  */
 const SPIN_NS = 50_000;
@@ -19,11 +19,14 @@ const MAX_SKIP_COUNT = 63;
  * than sleeping, because a sleeping thread gets the core back as soon as it is woken.
  */
 const PREEMPTION_THRESHOLD_NS = 1_500_000;
-/** After a preemption, spinning is suspended for this multiple of the preempted time, which caps the loss at 2 %. */
+/**
+ * After a preemption, spinning is suspended for this multiple of the preemption's duration. That caps the time lost to
+ * preemptions at 2 %.
+ */
 const PREEMPTION_BACKOFF_FACTOR = 50;
 /**
- * Spinning is suspended only while the accumulated backoff exceeds this duration. So one short preemption, such as by
- * the compiler or the garbage collector, does not suspend it.
+ * Each preemption adds to a backoff time. Spinning is suspended only while the remaining backoff exceeds this duration.
+ * So one short preemption, such as by the compiler or the garbage collector, does not suspend spinning.
  */
 const BACKOFF_TOLERANCE_NS = 400_000_000;
 const MAX_BACKOFF_NS = 10_000_000_000;
@@ -34,7 +37,7 @@ export class Spin {
   #state: 'working' | 'spinning' | 'over' = 'over';
   #endNs = 0;
   #latestEndNs = 0;
-  /** The time at which the accumulated backoff from spinning ends. Each preemption during a spin extends it. */
+  /** The time at which the backoff from spinning ends. Each preemption during a spin postpones this time. */
   #backoffEndNs = Number.NEGATIVE_INFINITY;
   #skipCount = 0;
   #skipsLeft = 0;
@@ -56,7 +59,10 @@ export class Spin {
     this.#state = 'working';
   }
 
-  /** Call it after a poll without work. @returns whether to poll again instead of sleeping. */
+  /**
+   * Decides whether to keep spinning. Call this method after a poll that found no work.
+   * @returns true to poll again, false to sleep.
+   */
   shouldContinue(): boolean {
     if (this.#state === 'working' && this.#skipsLeft > 0) {
       this.#skipsLeft--;

@@ -9,9 +9,9 @@
  * Arming and disarming are atomic read-modify-writes of the same word, so one of them comes first, and acts as a fence
  * for the other. Either the producer finds the word armed, or the sleeper sees all that the producer has published.
  *
- * Such a fence costs as much as a short message, so a producer omits it while no thread sleeps. When the producer stops
- * using fences, it increments the wait queue's epoch. A sleeper that finds a new epoch may have missed a message that
- * was published without a fence, so it polls again a millisecond later.
+ * Such a fence costs as much as a short message, so a producer omits the fence while no thread sleeps. When the
+ * producer stops using fences, it increments the wait queue's epoch. A sleeper that finds a new epoch may have missed a
+ * message that was published without a fence, so that sleeper polls again a millisecond later.
  *
  * Other processes can write anything here. That causes needless or late wake-ups, and nothing else.
  *
@@ -55,8 +55,8 @@ export const SLEEPER_COUNT = 128;
 export const KEY_COUNT = 2048;
 
 /**
- * Word indexes within a wait queue. STATE holds the flags and the epoch. TOKEN holds the queue's nonzero token if all
- * its producers send signals. From SLEEPERS on, there is one bit for each sleeper.
+ * Word indexes within a wait queue. STATE holds the flags and the epoch. TOKEN holds the queue's id (its token) if all
+ * its producers send signals, and otherwise 0. From SLEEPERS on, there is one bit for each sleeper.
  */
 const STATE = 0;
 const TOKEN = 1;
@@ -101,8 +101,8 @@ export class WaitQueue {
   }
 
   /**
-   * Wakes the sleepers that have armed this wait queue. Call it after the work is in shared memory. It costs one load
-   * while no thread sleeps.
+   * Wakes the sleepers that have armed this wait queue. Call this method after the work is in shared memory. The call
+   * costs one load while no thread sleeps.
    */
   signal(): void {
     if (((this.#words[STATE] as number) & WAIT_QUEUE_FLAGS) !== 0) {
@@ -139,7 +139,8 @@ export class WaitQueue {
     }
     this.#unarmedSignalCount = 0;
     for (let i = 0; i < SLEEPER_COUNT >> 5; i++) {
-      // A plain load is enough: a sleeper sets its bit before arming, and the atomic `and` above makes that visible.
+      // A plain load is enough: a sleeper sets its bit before arming, and the atomic `and` above makes that bit
+      // visible.
       let bits = words[SLEEPERS + i] === 0 ? 0 : Atomics.exchange(words, SLEEPERS + i, 0);
       for (; bits !== 0; bits &= bits - 1) {
         this.file?.wake((i << 5) + 31 - Math.clz32(bits & -bits), this.key);
@@ -148,5 +149,5 @@ export class WaitQueue {
   }
 }
 
-/** A null-object wait queue for drivers that send no wake-ups. Consumers that get it always poll. */
+/** A null-object wait queue for drivers that send no wake-ups. Consumers that get this queue always poll. */
 export const NO_WAIT_QUEUE: WaitQueue = new WaitQueue(undefined, NO_WORDS, 0);

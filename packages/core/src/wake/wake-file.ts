@@ -37,8 +37,8 @@ const COUNTER_WAIT_QUEUE_COUNT = 512;
 const CLIENT_COUNT = 1024;
 const KEY_WORDS = KEY_COUNT >> 5;
 /**
- * The keys of a sleeper are divided into 16 groups of this many words. Bit `1 + group` of its state indicates that a
- * key of this group was signalled, so that the sleeper need not search all keys.
+ * A sleeper's bitmap of signalled keys is divided into 16 groups of this many words. Bit `1 + group` of the sleeper's
+ * state indicates that a key of this group was signalled, so that the sleeper need not search all keys.
  */
 const GROUP_WORDS = KEY_WORDS >> 4;
 const GROUP_BITS = 0xffff;
@@ -117,8 +117,8 @@ export class WakeFile implements WaitQueueFile {
   }
 
   /**
-   * Tells the driver that this client signals wait queues. Call it before each command, because clients can share an
-   * entry in the file, and another client may have overwritten this client's id.
+   * Tells the driver that this client signals wait queues. Call this method before each command, because clients can
+   * share an entry in the file, and another client may have overwritten this client's id.
    */
   markClientSignalling(clientId: number): void {
     this.#words[CLIENTS + (clientId & (CLIENT_COUNT - 1))] = ~clientId;
@@ -216,7 +216,7 @@ export function counterWaitQueue(file: WakeFile | undefined, counters: CountersR
 
 /**
  * Returns the wait queue of a counter, and marks it as always signalled, which tells consumers that they may sleep on
- * it. The counter's writer calls this function, and must then signal each change.
+ * that queue. The counter's writer calls this function, and must then signal each change.
  */
 export function signallingCounterWaitQueue(
   file: WakeFile | undefined,

@@ -9,23 +9,26 @@ import type { Sleeper } from './sleeper.ts';
 export const STORE_DELAY_NS = 200_000;
 
 /**
- * The kinds of watches. A `persistent` watch is armed before each run, and its job polls while the wait queue is not
- * marked as always signalled. An `optional` watch is armed in the same way, but never makes its job poll. An
- * `on-demand` watch acts like a `persistent` watch, but only from a call of `requestArm` until the next signal.
+ * The kinds of watches. A watch links a wait queue to the job that the queue wakes. A `persistent` watch is armed
+ * before each run, and its job polls while the wait queue is not marked as always signalled. An `optional` watch is
+ * armed in the same way, but never makes its job poll. An `on-demand` watch acts like a `persistent` watch, but only
+ * from a call of `requestArm` until the next signal.
  */
 export type WatchKind = 'persistent' | 'optional' | 'on-demand';
 
 export interface Watch {
   /** Asks the schedule to arm this watch before the next run of its job. */
   requestArm(): void;
-  /** Call it before the memory of the wait queue is unmapped. Idempotent. */
+  /** Closes the watch. Call this method before the memory of the wait queue is unmapped. Idempotent. */
   close(): void;
 }
 
-/** A periodic check for work that sends no wake-up and is too rare to poll for. It is cheaper than a duty cycle. */
+/**
+ * A periodic check for work that sends no wake-up and is too rare to poll for. The check is cheaper than a duty cycle.
+ */
 export interface PeriodicCheck {
   readonly intervalNs: number;
-  /** Wakes the job if it has work. @returns whether it did. */
+  /** Wakes the job if there is work for it. @returns whether the job was woken. */
   check(): boolean;
 }
 

@@ -172,7 +172,10 @@ function createKeys(paths: readonly string[], options: Options): Result[] {
   return keys.map(({ entry }) => [`added ${describe(entry)}`, entry]);
 }
 
-/** Creates the peers file if it is missing. It is world-readable, because other users' drivers may need it. */
+/**
+ * Creates the peers file if it is missing. The file is world-readable, because drivers of other users may need to read
+ * it.
+ */
 function createPeersFile(path: string): void {
   try {
     fs.writeFileSync(path, '', { flag: 'wx', mode: 0o644 });
@@ -197,7 +200,8 @@ function createToken([path = '']: readonly string[], { lifetimeMs }: Options): R
   const [id, issuedMs] = [randomUUID(), Date.now()];
   const expiresMs = issuedMs + lifetimeMs;
   const token = issueToken(decodeKey(privateKey), { cluster, issuedMs, expiresMs, id });
-  // Restrict a redirected output file, because the shell's umask usually makes it world-readable.
+  // If the output is redirected to a file, restrict the file's permissions, because the shell's umask usually makes the
+  // file world-readable.
   if (process.platform !== 'win32' && fs.fstatSync(process.stdout.fd, { bigint: true }).isFile()) {
     fs.fchmodSync(process.stdout.fd, 0o600);
   }

@@ -40,7 +40,10 @@ void runToolProgram({
   },
 });
 
-/** Whether stdout supports the live screen: a terminal with a size, which can be 0 in containers and recorders. */
+/**
+ * Whether stdout supports the live screen, which needs a terminal with a nonzero size. The size can be 0 in containers
+ * and terminal recorders.
+ */
 function isInteractiveTerminal({ platform }: ToolContext): boolean {
   const { isTTY, columns, rows } = process.stdout;
   return isTTY && columns > 0 && rows > 0 && platform.host.environment['TERM'] !== 'dumb';

@@ -35,7 +35,7 @@ void runProgram({
   logsEvents: () => true,
   onlyLogs: true,
   run: async ({ sources, resolve, signal, logger }) => {
-    preferArenas(); // otherwise each large log would stall all streams for a garbage collection
+    preferArenas(); // otherwise mapping each large log would cause a garbage collection that stalls all streams
     let shutDownGracefully: () => void = () => undefined;
     const shutdown = new Promise<undefined>((end) => {
       shutDownGracefully = () => end(undefined);
@@ -51,7 +51,7 @@ void runProgram({
       callingThread: 'owner',
       onTerminationRequested: shutDownGracefully,
     });
-    // After an uncaught exception the driver's state is unknown, so close it as failed.
+    // After an uncaught exception the driver's state is unknown, so close the driver as failed.
     process.on('uncaughtException', (thrown: unknown) => {
       // The rejection is ignored here, because `driver.closed` rejects with the same error.
       driver.fail(toError(thrown)).catch(() => undefined);

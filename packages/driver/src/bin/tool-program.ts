@@ -42,7 +42,7 @@ export interface ToolProgram<T extends SettingsTable> {
   readonly settings?: T;
   readonly options?: { readonly [K in keyof T['rows']]?: string };
   readonly examples?: readonly string[];
-  /** False for a tool that reads a given file. It has no options for the driver's directory. */
+  /** False for a tool that reads a given file. Such a tool has no options for the driver's directory. */
   readonly usesDirectory?: boolean;
   /** Returns a description of the mode, such as `with --file`, and the flags that are rejected in that mode. */
   readonly unusedOptions?: (settings: SettingsConfig<T>) => readonly [way: string, ...flags: string[]];

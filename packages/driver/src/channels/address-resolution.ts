@@ -8,7 +8,7 @@ import type { NameParameter, NameResolution, NameResolver } from './name-resolve
 // A request to resolve `host:port` to a socket address.
 
 export interface AddressRequest {
-  /** `host:port`, or a name that the resolver replaces with one. */
+  /** `host:port`, or a name that the resolver replaces with a `host:port`. */
   readonly text: string;
   readonly parameter: NameParameter;
   readonly isReResolution: boolean;

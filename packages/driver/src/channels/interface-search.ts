@@ -67,7 +67,7 @@ export interface InterfaceSearch {
  * Loopback interfaces come last, and longer prefixes come first. The wildcard address needs no search, except for
  * multicast channels.
  *
- * @param interfaces lists the interfaces. That is slow, so it is called only if a search is needed.
+ * @param interfaces lists the interfaces. Listing is slow, so this function is called only if a search is needed.
  * @throws AeronError INVALID_URI if no interface matches.
  */
 export function searchInterface(

@@ -34,7 +34,10 @@ export function settledResolution(result: ResolvedAddress | undefined): NameReso
   return { poll: () => result };
 }
 
-/** Returns the error message for an unresolved name, with the C and Java drivers' key words for searchability. */
+/**
+ * Returns the error message for an unresolved name, using the same key words as the C and Java drivers, so that users
+ * can search for them.
+ */
 export function unresolvedProblem(
   parameter: NameParameter | 'interface',
   text: string,

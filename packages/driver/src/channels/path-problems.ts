@@ -6,7 +6,9 @@
 import { AeronError, type DatagramSocket, joinMessages, withFields } from '@aeron/core/internal';
 import { type DroppedStream, LARGE_DATAGRAMS } from './large-datagrams-warning.ts';
 
-/** A datagram length that every IP path carries. With headers and encryption, it stays within 576 bytes. */
+/**
+ * A datagram length that every IP path carries. With headers and encryption, such a datagram stays within 576 bytes.
+ */
 export const SMALL_DATAGRAM_BYTES = 512;
 /** The suggested MTUs. With headers and encryption, they fit Ethernet and the IPv6 minimum of 1280 bytes. */
 const COMMON_MTU_LENGTHS = [1408, 1184];
@@ -37,7 +39,8 @@ export class MulticastMembership {
   }
 
   /**
-   * Rejoins the group if needed; call it once a second. Returns a warning when the interface goes down or comes back.
+   * Rejoins the group if needed; call this method once a second. Returns a warning when the interface goes down or
+   * comes back.
    */
   renew(sockets: readonly DatagramSocket[]): AeronError | undefined {
     const wasMissing = this.#isMissing;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Explains why a socket can't be opened, or can't send. Each explanation starts with the operating system's own
- * message, because users and tools search for it. This module has no side effects.
+ * message, because users and tools search for that message. This module has no side effects.
  */
 import { toError } from '@aeron/core/internal';
 

@@ -184,7 +184,7 @@ export class UdpChannelResolution {
 
   /**
    * Returns the interface's address in the endpoint's address family, because a socket has only one family. The
-   * canonical form still contains the address that the interface search found.
+   * channel's canonical form still contains the address that the interface search found.
    */
   #localAddress(family: SocketAddress['family'], { name, address }: FoundInterface): SocketAddress {
     if (address.family === family) {
@@ -299,9 +299,9 @@ function udpChannelParameters(text: string) {
 
 function ownerKeyName(uri: ChannelUri): { readonly ownerKeyName?: string | undefined } {
   const owner = parseIdentity(uriParameter(uri, 'owner'));
-  // If the owner is a client or a replica, the channel's sockets are restricted to that peer's key. A replica's
-  // response channel is the exception, because replicas share its UDP port with the members. The exception is safe,
-  // because a response channel sends only to the address that a request came from.
+  // If the channel's `owner` is a client or a replica, the channel's sockets are restricted to that peer's key. A
+  // replica's response channel is the exception, because replicas share that channel's UDP port with the members. The
+  // exception is safe, because a response channel sends only to the address that a request came from.
   const isPinned = owner?.startsWith('client:') || (owner?.startsWith('replica:') && !uri.hasControlModeResponse);
   return owner !== undefined && isPinned ? { ownerKeyName: keyNameOf(owner) } : {};
 }

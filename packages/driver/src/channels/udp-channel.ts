@@ -29,9 +29,15 @@ export interface UdpChannel {
   readonly controlText: string | undefined;
   /** The `security` parameter, or undefined if the URI has none. */
   readonly security?: ChannelSecurity | undefined;
-  /** The name of the security key of the peer that requested the publication. Only that peer can receive it. */
+  /**
+   * The name of the security key of the peer that requested the publication. Only that peer can receive the
+   * publication.
+   */
   readonly ownerKeyName?: string | undefined;
-  /** The `path-id` parameter (a NAT traversal path), and the name of the security key that a peer needs to open it. */
+  /**
+   * The `path-id` parameter (a NAT traversal path), and the name of the security key that a peer needs to open that
+   * path.
+   */
   readonly path?: { readonly id: bigint; readonly keyName: string | undefined };
   readonly acceptsPaths?: boolean;
   /** The tag of the channel, which is the first value of the parameter `tags`. */
@@ -62,7 +68,7 @@ export function canonicalForm(localText: string, remoteText: string): string {
   return `UDP-${localText}-${remoteText}`;
 }
 
-/** Hashes a socket address to a route id. A NAT probe carries it, so the sender knows which address was probed. */
+/** Hashes a socket address to a route id. A NAT probe carries this id, so the sender knows which address was probed. */
 export function routeIdOf({ address, port }: SocketAddress): number {
   let hash = 0;
   for (let i = 0; i < address.length; i++) {

@@ -35,7 +35,7 @@ export class WildcardPortManager {
   }
 
   /**
-   * Returns the address for a socket of the channel. Release it when the socket is closed or can't be opened.
+   * Returns the address for a socket of the channel. Release the address when the socket is closed or can't be opened.
    *
    * @throws AeronError CHANNEL_ENDPOINT if all ports of the range are in use.
    */

@@ -68,7 +68,8 @@ function newPublication(
   const stream = { registrationId, sessionId, streamId, channel };
   return withCleanupOnError((track) => {
     track({ close: () => nativeProxy.free({ logKind: 'publication', registrationId }, log) });
-    // The client is added first, because that may fail, and nothing would remove a publication that has no client.
+    // The client is added first, because adding the client may fail, and nothing would remove a publication that has no
+    // client.
     clients.getOrAdd(clientId);
     initialiseLog(log.metadata, ipcLogParameters({ ...stream, isExclusive, params, start }, config.filePageSize));
     putIdentity(log.metadata, `local:${clientId}`);
@@ -84,8 +85,8 @@ function newPublication(
 }
 
 /**
- * If this is a response publication, binds the requester's response subscription to its session. The subscription is
- * found through the request publication, and then gets only the images of this session.
+ * If this is a response publication, binds the requester's response subscription to the publication's session. The
+ * subscription is found through the request publication, and then gets only the images of this session.
  */
 function bindResponseSubscription(
   { params: { responseCorrelationId }, sessionId }: IpcPublication,

@@ -117,7 +117,8 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
 }
 
 /**
- * Resolves the host names of a channel. If a peer requested the publication, the lookup counts against its quota.
+ * Resolves the host names of a channel. If a peer requested the publication, the lookup counts against that peer's
+ * quota.
  *
  * @throws ControlProtocolError while too many publications of that peer are waiting for a name lookup.
  */
@@ -131,7 +132,10 @@ function* resolveChannel(channel: string, { nativeProxy, budgets }: ConductorDep
   }
 }
 
-/** Finds a publication that the client can share. @throws AeronError if the channel conflicts with its endpoint. */
+/**
+ * Finds a publication that the client can share. @throws AeronError if the channel conflicts with that publication's
+ * endpoint.
+ */
 function findShared(
   { streamId, isExclusive }: AddPublicationRequest,
   channel: UdpChannel,
@@ -207,7 +211,7 @@ function createNetworkPublication(
 ): NetworkPublication {
   const { clients, networkPublications, resources, sender, sessionIds, stateSlots } = dependencies;
   return withCleanupOnError((track) => {
-    // Add the client first. This may fail, and a publication without a client would never be removed.
+    // Add the client first. Adding the client may fail, and a publication without a client would never be removed.
     clients.getOrAdd(spec.clientId);
     const counters = allocateCounters(spec, dependencies, track);
     const { termId, termOffset, initialTermId } = spec.start;

@@ -24,7 +24,7 @@ export class AeronClient implements ManagedResource {
   readonly clientId: number;
   /** Whether the client signals wait queues for its commands, messages and progress. Java and C clients do not. */
   readonly isSignalling: boolean;
-  /** If this client sends no wake-up signals, this watch makes the conductor poll instead. Otherwise undefined. */
+  /** A watch that makes the conductor poll, for a client that sends no wake-up signals. Undefined for other clients. */
   readonly #polling: Watch | undefined;
   readonly #livenessTimeoutNs: number;
   /** Epoch ms, written by the client. */
@@ -69,7 +69,7 @@ export class AeronClient implements ManagedResource {
     this.#heartbeat.set(nowMs);
   }
 
-  /** Marks the client as closed. The next timer tick removes it, without counting a timeout. */
+  /** Marks the client as closed. The next timer tick removes the client, without counting a timeout. */
   onClosedByCommand(): void {
     this.#isClosedByCommand = true;
     this.#heartbeat.set(0);
@@ -111,8 +111,8 @@ export class AeronClient implements ManagedResource {
   }
 
   /**
-   * If the heartbeat has changed, uses its age to compute when the client was last alive. The result is never earlier
-   * than the previous check, because the heartbeat was written after that check.
+   * If the heartbeat has changed, uses the heartbeat's age to compute when the client was last alive. The result is
+   * never earlier than the previous check, because the heartbeat was written after that check.
    */
   #checkHeartbeat(nowNs: number, nowMs: number): void {
     const heartbeatMs = this.#heartbeat.get();
@@ -149,8 +149,8 @@ export class Clients extends ManagedResources<AeronClient> {
   }
 
   /**
-   * Returns the client, or adds it with a heartbeat counter. The client is notified of that counter before it gets any
-   * other event.
+   * Returns the client, or adds it with a heartbeat counter. The client is notified of that counter before any other
+   * event.
    *
    * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
    */

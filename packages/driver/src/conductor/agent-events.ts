@@ -168,8 +168,8 @@ export class AgentEvents {
    * Handles a SETUP frame for a response subscription. The first SETUP binds the subscription to its session. A
    * repeated SETUP for that session means that the image does not exist yet.
    *
-   * A SETUP for a different session comes from a restarted responder. It is accepted only once the previous responder
-   * is gone, so that a live responder can't be displaced.
+   * A SETUP for a different session comes from a restarted responder. Such a SETUP is accepted only once the previous
+   * responder is gone, so that a live responder can't be displaced.
    */
   #onResponseSetup({ responseCorrelationId, responseSessionId }: Event<'response-setup'>): void {
     const { subscriptionLinks, receiver } = this.#dependencies;

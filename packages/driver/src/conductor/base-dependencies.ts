@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's basic dependencies: the driver's resources, the other agents, and the timer. They do not refer to any
- * client, stream or endpoint. The records of clients, streams and endpoints take this object, so that a record does not
- * depend on the list that holds it. Conductor only.
+ * The conductor's basic dependencies: the driver's resources, the other agents, and the timer. These dependencies do
+ * not refer to any client, stream or endpoint. The records of clients, streams and endpoints take this object, so that
+ * a record does not depend on the list that holds it. Conductor only.
  */
 
 import type { SystemCounterName } from '@aeron/codecs/internal';
@@ -115,7 +115,10 @@ export class BaseDependencies {
     );
   }
 
-  /** Whether an in-process client paused recently. If so, nothing may be unblocked, as it may still finish a write. */
+  /**
+   * Whether a client in the driver's process was paused recently. If so, the conductor must not unblock any log or the
+   * command ring, because that client may still finish its write.
+   */
   isClientPaused(nowNs: number): boolean {
     return nowNs - this.clientPausedAtNs < this.config.clientLivenessTimeoutNs;
   }

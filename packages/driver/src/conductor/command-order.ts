@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides which commands may overtake a command that waits for a name server. Two commands keep their order if one
- * changes something that the other changes or uses. See docs/internals/transport.md#the-conductor. Conductor only.
+ * Decides which commands may overtake a command that waits for a name server. Each command has a footprint: the
+ * resources that it changes or uses. Two commands keep their order if one changes a resource in the other's footprint.
+ * See docs/internals/transport.md#the-conductor. Conductor only.
  */
 import type { CommandName } from '@aeron/codecs/internal';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
@@ -57,7 +58,10 @@ export function readCommandTarget(name: CommandName, correlationId: number, mess
   return { name, clientId, correlationId, channel, resourceId, destinationId };
 }
 
-/** Whether a command's first step is a host name lookup. A spy destination is removed by its string, without one. */
+/**
+ * Whether a command's first step is a host name lookup. A spy destination is removed by its channel string, without a
+ * lookup.
+ */
 export function startsWithLookup({ name, channel }: CommandTarget): boolean {
   const isLocal =
     channel.startsWith('aeron:ipc') || (name === 'REMOVE_RCV_DESTINATION' && channel.startsWith('aeron-spy:'));
@@ -110,12 +114,15 @@ export function footprintOf(target: CommandTarget, earlier: readonly Footprint[]
   }
 }
 
-/** Whether a deferred command must still run after its client closes, because others would notice its effect. */
+/**
+ * Whether a deferred command must still run after its client closes, because other clients or peers would notice its
+ * effect.
+ */
 export function outlivesClient({ name, clientId, resourceId }: CommandTarget, registries: Registries): boolean {
   const { publicationLinks, subscriptionLinks } = registries;
   const endpoint = endpointOf(resourceId, registries);
-  // The removal of a publication must always run, because it can also revoke the publication, which subscribers would
-  // notice.
+  // The removal of a publication must always run, because the removal can also revoke the publication, which
+  // subscribers would notice.
   if (name === 'REMOVE_PUBLICATION' || endpoint === undefined) {
     return publicationLinks.items.some((link) => link.registrationId === resourceId);
   }
@@ -160,8 +167,8 @@ function removeFootprint(
 }
 
 /**
- * The footprint of adding or removing a destination. The command counts as using its publication or subscription, not
- * as changing it. So one name that can't be resolved does not delay the commands for other destinations.
+ * The footprint of adding or removing a destination. The command counts only as using its publication or subscription,
+ * not as changing that resource. So one name that can't be resolved does not delay the commands for other destinations.
  */
 function destinationFootprint(target: CommandTarget, side: Side, registries: Registries): Footprint {
   const { name, clientId, correlationId, channel, resourceId, destinationId } = target;
@@ -182,7 +189,7 @@ function destinationFootprint(target: CommandTarget, side: Side, registries: Reg
 
 /**
  * Finds the endpoint for a registration id. A shared publication has two kinds of id: clients use the publication's
- * original id to change its destinations, and the id of their own link to remove it.
+ * original id to change destinations, and the id of their own link to remove the publication.
  */
 function endpointOf(id: number | undefined, registries: Registries): EndpointRecord | undefined {
   const { networkPublications, publicationLinks, subscriptionLinks } = registries;
@@ -229,7 +236,7 @@ function channelAddresses(channel: string, side: Side): string[] {
   ];
 }
 
-/** Returns an address's port, or undefined if it is missing or 0. */
+/** Returns an address's port, or undefined if the port is missing or 0. */
 function portOf(address: string): string | undefined {
   return /:0*([1-9]\d*)(\/\d+)?$/.exec(address)?.[1];
 }

@@ -38,18 +38,22 @@ const CORRELATED_LENGTH = 16;
 /** The id used to respond to a message that is too short to contain a correlation id. */
 const UNKNOWN_CORRELATION_ID = 0;
 
-/** How long a name lookup may block later commands. Faster lookups keep ring buffer order, as in Java Aeron. */
+/**
+ * How long a name lookup may block later commands. If a lookup is faster, commands run in ring buffer order, as in Java
+ * Aeron.
+ */
 const LOOKUP_DEFER_AFTER_NS = 100 * NS_PER_MS;
 /** If a command waits longer than this for a name lookup, the wait is reported in the error log. */
 const SLOW_LOOKUP_NS = 2000 * NS_PER_MS;
 /**
  * The maximum number of deferred commands. At this limit, further commands stay in the ring buffer. Peers can cause at
- * most half of them: see `PENDING_LOOKUPS`.
+ * most half of this number: see `PENDING_LOOKUPS`.
  */
 const MAX_DEFERRED_COUNT = 4096;
 /**
- * A duty cycle normally runs one command, so as not to delay data. If cycles are this far apart (CPU throttling), each
- * runs several, or adding a cluster member's hundred counters would take many seconds.
+ * A duty cycle normally runs one command, so as not to delay data. If duty cycles are this far apart, as under CPU
+ * throttling, each cycle runs several commands. Otherwise adding the hundred counters of a cluster member would take
+ * many seconds.
  */
 const SLOW_CYCLE_NS = 100 * NS_PER_MS;
 const COMMANDS_PER_SLOW_CYCLE = 4;
@@ -70,7 +74,7 @@ interface DeferredCommand extends Command {
 export class CommandRunner {
   readonly #dependencies: ConductorDependencies;
   readonly #handlers: ReturnType<typeof commandHandlers>;
-  /** The command in progress. No other command changes anything until it is done. */
+  /** The command in progress. No other command changes anything until this command is done. */
   #current: Command | undefined;
   /** The commands that wait for a name lookup, or for an earlier deferred command. Oldest first. */
   readonly #deferred = new Set<DeferredCommand>();
@@ -169,8 +173,8 @@ export class CommandRunner {
   }
 
   /**
-   * Drops the deferred commands of a client that is closing, except those whose effect outlives the client. Closing
-   * would undo them anyway, so it need not wait for their name lookups.
+   * Drops the deferred commands of a client that is closing, except those whose effect outlives the client. The close
+   * would undo those commands anyway, so there is no need to wait for their name lookups.
    */
   #abandonCommandsOf(clientId: number | undefined): void {
     for (const command of this.#deferred) {

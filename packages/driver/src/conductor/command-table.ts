@@ -100,7 +100,7 @@ function forMedium<Request>(channel: string, { ipc, spy, network }: Media<Reques
 }
 
 function addPublication(isExclusive: boolean): CommandHandler {
-  // A publication on a spy channel takes the network path, which rejects it when the channel is resolved.
+  // A publication on a spy channel is handled like a UDP publication, and is rejected when the channel is resolved.
   const media = { ipc: addIpcPublication, spy: addNetworkPublication, network: addNetworkPublication };
   return handler(new PublicationMessageFlyweight(), ({ clientId, correlationId, streamId, channel }, dependencies) =>
     forMedium(channel, media)({ clientId, correlationId, streamId, channel, isExclusive }, dependencies),
@@ -169,7 +169,7 @@ function clientClose({ clientId }: CorrelatedMessageFlyweight, { clients }: Cond
   clients.byId(clientId)?.onClosedByCommand();
 }
 
-/** Sends the client a session id that is free on all channels of the stream, without reserving it. */
+/** Sends the client a session id that is free on all channels of the stream, without reserving the id. */
 function nextAvailableSessionId(
   { correlationId, streamId }: GetNextAvailableSessionIdMessageFlyweight,
   { clientProxy, sessionIds }: ConductorDependencies,
@@ -206,8 +206,8 @@ function addCounter(
 }
 
 /**
- * Returns the static counter with this type and registration id, or adds it. It belongs to no client and is never
- * freed.
+ * Returns the static counter with this type and registration id, or adds it. A static counter belongs to no client and
+ * is never freed.
  *
  * @source aeron-driver/DriverConductor (onAddStaticCounter)
  */

@@ -50,7 +50,7 @@ export function* createImage(request: ImageSetup, dependencies: ConductorDepende
   try {
     image = yield* createIfSubscribed(request, dependencies);
   } catch (error) {
-    // A stream that is only waiting to be admitted is not an error. Its sender resends the SETUP.
+    // It is not an error if a stream only has to wait for admission. The stream's sender resends the SETUP.
     const isDeferred =
       error instanceof ControlProtocolError && error.errorCode === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE;
     if (!isDeferred && dependencies.budgets.mayWarnOfSetup(request.identity, request.sessionId)) {
@@ -209,7 +209,8 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
       lossDetector,
     });
     if (state.reservedPosition > 0) {
-      // Publish the reservation, so that clients do not pre-touch all pages. The receiver reads it from its own state.
+      // Publish the reservation, so that clients do not pre-touch all pages. The receiver does not use this copy, but
+      // reads the reservation from the shared image state.
       new SharedReservation(log.metadata).publish(state.reservedPosition, false);
     }
     const fields = { ...spec, sourceIdentity, identity: setup.identity, state, stateIndex, flow, counters, logMemory };

@@ -15,8 +15,8 @@ import type { SendEndpointRecord } from './send-endpoint-record.ts';
 import { awaitAddresses, awaitOpen, type DestinationRequest, type Steps } from './steps.ts';
 
 /**
- * Adds a destination to a publication. A host name that can't be resolved is accepted, because the sender requests its
- * re-resolution later.
+ * Adds a destination to a publication. A host name that can't be resolved is accepted, because the sender later asks to
+ * resolve the name again.
  *
  * @source aeron-driver/DriverConductor (AddSendDestinationCommand)
  */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's duty cycle. At timer ticks it checks clients and streams. It executes the next request of each agent
- * and the next client command, and updates the flow control of the streams that are due. It never waits and does no
- * slow work itself. Conductor only.
+ * The conductor's duty cycle. At timer ticks the conductor checks clients and streams. It executes the next request of
+ * each agent and the next client command, and updates the flow control of the streams that are due. It never waits and
+ * does no slow work itself. Conductor only.
  *
  * @source aeron-driver/DriverConductor
  */
@@ -58,8 +58,8 @@ export class DriverConductor implements Agent {
     dependencies.job.watch(namedWaitQueue(resources.wakeFile, 'conductor'), 'optional');
     nativeProxy.registerJob(dependencies.job);
     if (this.schedule.watches !== undefined) {
-      // Java and C clients do not wake the driver, so it must poll for their first command. Those polls dominate idle
-      // CPU time, so their interval is twice the timer slack.
+      // Java and C clients do not wake the driver, so the driver must poll for their first command. Those polls
+      // dominate idle CPU time, so their interval is twice the timer slack.
       const intervalNs = Math.max(2 * dependencies.timerSlackNs, NS_PER_MS);
       this.schedule.watches.probe = { intervalNs, check: () => this.#checkForCommand() };
     }
@@ -188,7 +188,7 @@ export class DriverConductor implements Agent {
   }
 
   /**
-   * Whether the thread of any client has exited, in which case the timer tick must run immediately. The check is
+   * Whether the thread of any client has exited, in which case the timer tick must run immediately. This check is
    * postponed while commands are pending, so that the last commands of a client are handled first.
    */
   #haveClientsExited(now: CycleTime): boolean {
@@ -251,7 +251,7 @@ class BlockedCommandsCheck {
     this.#timeOfLastMoveNs = nowNs;
   }
 
-  /** Skips a command that stayed incomplete beyond the timeout, and returns whether it did. */
+  /** Skips a command that stayed incomplete beyond the timeout, and returns whether a command was skipped. */
   unblockIfStuck(nowNs: number): boolean {
     const position = this.#ring.consumerPosition;
     if (position !== this.#lastPosition || this.#ring.producerPosition <= position) {

@@ -17,7 +17,10 @@ import { closeEach } from './with-cleanup-on-error.ts';
 export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   protected readonly dependencies: BaseDependencies;
   readonly #name: string;
-  /** The endpoints by id and by canonical form. They are indexed because a cluster leader has one per client. */
+  /**
+   * The endpoints by id and by canonical form. Maps are used instead of a list, because a cluster leader has one
+   * endpoint per client.
+   */
   readonly #endpoints = new Map<number, Endpoint>();
   readonly #canonicalFormIndex = new Map<string, Endpoint[]>();
 
@@ -44,7 +47,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   /**
    * Finds the endpoint of the channel: the one with the same tag, else the one with the same canonical form.
    *
-   * @throws ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE if it is closing.
+   * @throws ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE if the endpoint is closing.
    * @throws AeronError as `matchesTag`.
    */
   find(channel: UdpChannel): Endpoint | undefined {
@@ -66,7 +69,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     }
   }
 
-  /** Removes an endpoint whose sockets failed to open. Returns whether it belonged to this registry. */
+  /** Removes an endpoint whose sockets failed to open. Returns whether the endpoint belonged to this registry. */
   onOpenFailed(endpointId: number, problem: string): boolean {
     const endpoint = this.#remove(endpointId);
     endpoint?.status.onFailed(problem);

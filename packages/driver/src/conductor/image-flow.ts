@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Flow control of an image, in every duty cycle of the conductor: determines the rebuild position, the gaps and the
- * subscriber positions, and decides on the next status message. Zeroes terms before they are reused, but not the term
- * behind the subscribers.
+ * subscriber positions, and decides on the next status message. Zeroes terms before they are reused, but retains one
+ * term of data behind the slowest subscriber.
  *
  *     cleaned ┐   one term     slowest      fastest       complete         highest
  *     ────────┴──────────────────┼────────────┼─────────────┼─ gap ┄┄┄┄┄┄────┼────▶ position
@@ -28,11 +28,17 @@ const REPORTED_STEP_LENGTH = 4096;
 const SENDER_IDLE_NS = 20_000_000;
 /** While a sender is idle, the interval between scans for gaps doubles, up to this maximum. */
 const MAX_SCAN_INTERVAL_NS = 200_000_000;
-/** The maximum memory per received byte. It stops a sender from exhausting memory with padding and gaps. */
+/**
+ * The maximum bytes of memory that an image may use per received byte. The limit stops a sender from exhausting memory
+ * with padding and gaps.
+ */
 const USED_TO_RECEIVED_RATIO = 4;
 /** The maximum reserved bytes per used byte, for the images of a peer that is close to its memory quota. */
 const RESERVED_TO_USED_RATIO = 4;
-/** The minimum window of an image, regardless of what other streams use. It fits two frames of the maximum length. */
+/**
+ * The minimum window of an image, regardless of what other streams use. This window holds two frames of the maximum
+ * length.
+ */
 export const MIN_IMAGE_WINDOW_LENGTH = 128 * 1024;
 /**
  * How far the memory reservation runs ahead of the highest position if the sender does not wait for this receiver, as
@@ -89,7 +95,10 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   private readonly reservedPosition = new Int64Cell();
   /** How far the reservation should be ahead of the highest position. */
   private lookaheadBytes: number;
-  /** Congestion control's target window for the last status message. The reservation may have allowed less. */
+  /**
+   * The window that congestion control wanted for the last status message. The memory reservation may have allowed only
+   * a smaller window.
+   */
   private targetWindowLength: number;
   /**
    * The time of the last packet (receiver's clock), and of the last progress that a gap scan saw (conductor's clock).
@@ -168,7 +177,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     this.trackSubscribers();
     const { slowest } = this;
     this.trackRtt(now);
-    // A subscriber that lags can advance at any time without waking the conductor, so the image still counts as moving.
+    // A subscriber that lags can advance at any time without waking the conductor, so the image still counts as active.
     this.hasMoved ||= slowest < (this.isSenderIdle ? this.rebuilt : this.highWater).value;
     this.advance(now);
     const { congestionControl, progress } = this;
@@ -225,9 +234,9 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   }
 
   /**
-   * Whether the conductor must poll this image instead of waiting to be woken. This applies while there is a gap, whose
-   * timers are short. It also applies while there is unread data and the window is small, because subscribers signal
-   * their progress too rarely for a window that congestion control has reduced.
+   * Whether the conductor must poll this image instead of waiting to be woken. Polling is needed while there is a gap,
+   * because NAK timers are short. Polling is also needed while there is unread data and the window is small, because
+   * subscribers signal their progress too rarely for a window that congestion control has reduced.
    */
   needsPolling(consumedStepLength: number): boolean {
     const isWindowSmall = this.smWindowLength < 4 * consumedStepLength || !this.hasSubscribers;
@@ -266,7 +275,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     this.slowest = Math.max(alignedDown(this.slowest), this.smPosition.value);
   }
 
-  /** Advances the rebuild position, and scans for gaps beyond it. */
+  /** Advances the rebuild position, and scans for gaps beyond that position. */
   private advance(now: CycleTime): void {
     const { rebuild, termLength, rebuilt } = this;
     // Scan no further than the reservation, because even reading an unwritten part of a sparse log allocates a page.
@@ -325,7 +334,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
       ? Math.max(maxWindowLength, Math.min(MULTICAST_LOOKAHEAD_BYTES, this.termLength / 2))
       : maxWindowLength;
     reservation.onWritten(Math.min(this.highWater.value, reservation.end));
-    // Grow the window only with traffic, or a peer's many idle streams would use up its quota.
+    // Grow the window only with traffic, or a peer's many idle streams would use up that peer's memory quota.
     const trafficLimit = reservation.owner.isWellUnderQuota(maxWindowLength)
       ? Number.POSITIVE_INFINITY
       : RESERVED_TO_USED_RATIO * reservation.usedLength;

@@ -65,7 +65,10 @@ export function feedbackDelay(
   return new StaticDelayGenerator(delayNs, Math.max(delayNs, NAK_DELAY_MIN_NS) * config.nakUnicastRetryDelayRatio);
 }
 
-/** Whether the image NAKs all its gaps at once. Group images do not, because every receiver would send as many. */
+/**
+ * Whether the image NAKs all its gaps at once. An image in a receiver group does not, because every receiver of the
+ * group would send that many NAKs.
+ */
 export function requestsAllGaps({ isReliable, isGroup }: LossPolicy, config: DriverConfig): boolean {
   return isReliable && !isGroup && config.nakUnicastAllGaps;
 }

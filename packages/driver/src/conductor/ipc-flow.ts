@@ -10,7 +10,10 @@
  */
 import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
 
-/** Reserve a whole period's traffic ahead, because an IPC stream can advance without waking the conductor. */
+/**
+ * The lookahead equals all the traffic of the last measuring period, because an IPC stream can advance without waking
+ * the conductor.
+ */
 const LOOKAHEAD_FRACTION = 1;
 
 /** @source aeron-driver/IpcPublication (updatePublisherPositionAndLimit) */
@@ -36,7 +39,8 @@ export class IpcFlow extends PublisherFlow {
   }
 
   /**
-   * Samples the subscribers and returns the new `consumerPosition`. It replaces `update` for an inactive publication.
+   * Samples the subscribers and returns the new `consumerPosition`. For an inactive publication, this method is called
+   * instead of `update`.
    */
   sampleConsumerPosition(published: number): number {
     this.slowest = published;
@@ -54,7 +58,7 @@ export class IpcFlow extends PublisherFlow {
       this.slowest = published;
       this.fastest = this.consumedPosition;
       this.scanSubscribers();
-      // Subscribers may have advanced since the publisher was sampled. The next duty cycle sees that.
+      // Subscribers may have advanced since the publisher was sampled. The next duty cycle picks up that progress.
       this.consumedPosition = Math.min(this.fastest, published);
     } else if (hasConsumers) {
       this.consumedPosition = this.skipMessages(this.consumedPosition);
@@ -65,7 +69,8 @@ export class IpcFlow extends PublisherFlow {
     const window = this.reserveWindow();
     const newLimit = this.slowest + window;
     if (window < this.windowLength) {
-      // The memory reservation limits the window, so pass on every increase without waiting for `tripGain`.
+      // The window is limited by the memory reservation here, so raise the publisher limit at every increase, even one
+      // below `tripGain`.
       this.tripLimit = this.limit.value + 1;
     }
     if (newLimit < this.tripLimit && !this.isCleaning) {

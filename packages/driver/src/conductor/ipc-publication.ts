@@ -31,7 +31,10 @@ export class IpcPublication extends Publication<IpcFlow> {
     return this.state === 'ACTIVE' || (this.state === 'DRAINING' && !this.#isDrained());
   }
 
-  /** If all subscribers are untethered and resting, the conductor must poll the log and skip the messages itself. */
+  /**
+   * If all subscribers are untethered and resting, the conductor must poll the log and skip the published messages on
+   * their behalf.
+   */
   override get needsPolling(): boolean {
     return this.flow.hasSubscribers ? this.flowNeedsPolling : this.hasConsumers;
   }

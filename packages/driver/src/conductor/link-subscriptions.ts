@@ -70,7 +70,10 @@ export function linkAt(
   notifyAvailable(position, stream, link, dependencies);
 }
 
-/** Notifies all subscriptions of the stream that it has ended. They stay linked, so that they can read the rest. */
+/**
+ * Tells all of a stream's subscriptions that the stream has ended. The subscriptions stay linked, so that they can read
+ * the remaining data.
+ */
 export function notifyAllUnavailable(stream: Subscribable, dependencies: StreamDependencies): void {
   for (const link of linksOf(stream, dependencies)) {
     notifyUnavailable(stream, link, dependencies);

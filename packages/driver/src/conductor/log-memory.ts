@@ -23,19 +23,20 @@ const BUSY_BYTES_PER_SECOND = 256 * 1024;
 const BUSY_INTERVAL_NS = 50_000_000;
 /** The minimum interval over which a rate is measured. Timer ticks can come earlier than that. */
 const MIN_RATE_INTERVAL_NS = 500_000_000;
-/** The maximum bytes of log memory that one duty cycle releases, which takes about 1 ms. */
+/** The maximum bytes of log memory that one duty cycle releases. Releasing that much takes about 1 ms. */
 const STEP_LENGTH = 4 * 1024 * 1024;
 /** The maximum number of logs that one duty cycle checks, because even a single page costs a system call. */
 const LOGS_PER_STEP = 256;
 /**
  * The distance ahead of the writer within which pages are never released, because a publisher may have passed the limit
- * check without claiming its space yet.
+ * check but not yet claimed its space.
  */
 const MARGIN_LENGTH = 512 * 1024;
 const MARGINS_PER_TERM = 4;
 /**
- * Publishers are paused for `PUBLISHER_PAUSE_NS` before pages within this distance ahead of them are released. Messages
- * that already passed the limit check could be written this far ahead during one step.
+ * Before pages within this distance ahead of the publishers are released, the publishers are paused for
+ * `PUBLISHER_PAUSE_NS`. The reason is that messages that already passed the limit check could be written this far ahead
+ * during one release step.
  */
 const GUARD_DISTANCE_BYTES = 8 * 1024 * 1024;
 const PUBLISHER_PAUSE_NS = 5_000_000;
@@ -59,7 +60,10 @@ export interface LogMemoryFields {
   readonly reservation?: LogReservation | undefined;
   /** The counter for the log's memory usage, in bytes. */
   readonly counter: AtomicCounter;
-  /** Releases pages that the writer can reach, at their positions in its next lap. Returns false to request a retry. */
+  /**
+   * Releases pages that the writer will soon reuse. The range is given as positions in the writer's next lap around the
+   * log. Returns false to request a retry.
+   */
   readonly discardAhead: (start: number, end: number) => boolean;
   /** Pauses or resumes the publishers. Absent if the driver itself is the writer. */
   readonly pausePublishers?: (isPaused: boolean) => void;
@@ -77,7 +81,7 @@ export class LogMemory {
   #canDiscard: boolean;
   #pauseEndNs: number | undefined;
   #hasFailed = false;
-  /** The pages below this position were released, or were kept for the next time that the log wraps around to them. */
+  /** The pages below this position were released, or were retained for reuse in the writer's next lap. */
   #usedStart: number;
   /** The end position of the margin ahead of the writer, whose pages were not released. */
   #marginEnd = 0;
@@ -195,8 +199,9 @@ export class LogMemory {
   #reportUsage(writtenEnd: number): void {
     const { log, counter, isSparse, reservation, pausePublishers } = this.#fields;
     const ringLength = this.#ringLength;
-    // For an image, count nothing beyond the reservation: padding and heartbeats can move its position there without
-    // touching a page. A publisher, in contrast, can really write one message beyond the reservation.
+    // For an image, count nothing beyond the reservation: padding and heartbeats can move the image's position past the
+    // reservation without touching a page. A publisher, in contrast, can really write one message beyond the
+    // reservation.
     const touchedEnd =
       pausePublishers === undefined ? Math.min(writtenEnd, reservation?.end ?? writtenEnd) : writtenEnd;
     const usedEnd = Math.max(this.#alignUpToPage(touchedEnd), this.#marginEnd);
@@ -216,7 +221,8 @@ export class LogMemory {
 }
 
 /**
- * Releases the unneeded pages of all logs. It checks each log per timer tick, and frees `STEP_LENGTH` per duty cycle.
+ * Releases the unneeded pages of all logs. Checks each log at every timer tick, and frees up to `STEP_LENGTH` bytes per
+ * duty cycle.
  */
 export class LogMemoryManager {
   readonly #pageLength: number;

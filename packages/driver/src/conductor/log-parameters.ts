@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Computes the log metadata of publications and images, which tools and clients read, including Java Aeron's. */
+/**
+ * Computes the log metadata of publications and images, which is read by tools and clients, including those of Java
+ * Aeron.
+ */
 
 import { LogBufferType, type LogParameters } from '@aeron/codecs/internal';
 import type { PublicationParams } from '../rules/publication-params.ts';

@@ -13,7 +13,7 @@ import { PARTITION_COUNT } from '@aeron/codecs/internal';
 import { assert } from '@aeron/core/internal';
 import { assertPartsFit, type MemoryBudget, type MemoryLengths, type ReservationPurpose } from './memory-budget.ts';
 
-/** The maximum over-allocation when a reservation grows. Below that, it is a quarter of the used length. */
+/** When a reservation grows, it takes extra bytes: a quarter of the used length, but at most this value. */
 const MAX_EXTRA_LENGTH = 1024 * 1024;
 /** A reservation that does not fit is retried with a smaller size, down to this length. */
 const MIN_STEP_LENGTH = 128 * 1024;
@@ -25,11 +25,14 @@ const NO_MEMORY: MemoryLengths = { reserved: 0, used: 0, ahead: 0, requested: 0 
 export interface LogRequirements {
   readonly termLength: number;
   readonly isSparse: boolean;
-  /** The minimum window that the stream needs to make progress. It always stays reserved. */
+  /** The minimum window that the stream needs to make progress. The memory for this window always stays reserved. */
   readonly minWindowLength: number;
 }
 
-/** Why a log needs memory: a larger window, a large message behind unread ones (`backlog`), or one without them. */
+/**
+ * Why a log needs memory. `growth`: for a larger window. `backlog`: for a large message while earlier messages are
+ * unread. `message`: for a large message while none are unread.
+ */
 export type ReservationReason = 'growth' | 'backlog' | 'message';
 
 /** The owner that a log is charged to: a peer, or the clients of the driver. */
@@ -43,7 +46,7 @@ export interface LogOwner {
   mayReserve(length: number, reason: ReservationReason): boolean;
   /** Charges `length` bytes to the owner. A negative length releases them. */
   reserve(length: number): void;
-  /** Reserves memory for page tables. A negative length releases it. */
+  /** Reserves memory for page tables. A negative length releases the memory. */
   reservePageTables(length: number): void;
   /** Called when the stream starts to be throttled for lack of memory. */
   onStarved(): void;
@@ -64,7 +67,8 @@ export interface LogReservationFields extends LogRequirements {
 
 export class LogReservation {
   /**
-   * The page table memory for the fully written log. The kernel keeps it until unmapping, even if pages are released.
+   * The page table memory for the fully written log. The kernel retains this memory until the log is unmapped, even if
+   * pages are released.
    */
   pageTablesLength: number;
   /** The end of the reservation: the log may be written only below this position. */
@@ -89,7 +93,7 @@ export class LogReservation {
   #length: number;
   /** The used bytes of the terms. */
   #usedLength: number;
-  /** The end position of the last large message that got extra memory. `shrink` resets it. */
+  /** The end position of the last large message that got extra memory. `shrink` resets this position. */
   #messageEnd = 0;
   #charged = NO_MEMORY;
   #firstPosition = 0;
@@ -142,7 +146,10 @@ export class LogReservation {
     return Math.max(Math.min(this.#messageEnd - this.#start - this.#usedLength, unusedLength), 0);
   }
 
-  /** Reserves the minimum window, or the whole log if it is not sparse. The caller has checked that it fits. */
+  /**
+   * Reserves the minimum window, or the whole log if it is not sparse. The caller has checked that this memory fits the
+   * budget.
+   */
   open(): void {
     this.#budget.logCount++;
     this.owner.reservePageTables(this.pageTablesLength);
@@ -171,8 +178,8 @@ export class LogReservation {
     const maxEnd = isUnbounded ? Number.POSITIVE_INFINITY : this.#start + this.#minLength + maxLength;
     const preferredEnd = Math.min(Math.max(neededEnd, targetEnd) + extraLength, maxEnd);
     if (!this.#tryMoveEndBetween(Math.min(neededEnd, maxEnd), preferredEnd)) {
-      // Fall back to the minimum window. The reserved length may include a message that overshot the end, and reusing
-      // it would admit another.
+      // Fall back to the minimum window. The current reserved length may include a message that ran past the end of the
+      // reservation. Reserving that length again would let another such message through.
       this.#tryMoveEnd(this.#start + this.#minLength, 'growth');
     }
     this.#setStarved(this.end < neededEnd);
@@ -181,7 +188,8 @@ export class LogReservation {
   /**
    * Reserves memory for the whole message that ends at `position`, and returns whether that succeeded.
    *
-   * @param hasBacklog whether earlier messages are unread. They will free memory, so this one gets no priority.
+   * @param hasBacklog whether earlier messages are unread. Reading those messages will free memory, so this message
+   * gets no priority.
    */
   tryReserveMessage(position: number, hasBacklog: boolean): boolean {
     const length = this.#length;
@@ -198,14 +206,17 @@ export class LogReservation {
 
   /** Moves the end back to `position`. The caller must lower the publisher limit, and `reconcile` frees the memory. */
   shrink(position: number): void {
-    // The publisher may have abandoned the message, which then must not block other requests.
+    // The publisher may have abandoned the message. An abandoned message must not block other memory requests.
     this.#messageEnd = 0;
     if (this.end !== Number.POSITIVE_INFINITY) {
       this.end = Math.min(this.end, this.#alignUpToPage(position));
     }
   }
 
-  /** Raises the minimum window of a stream that can't otherwise progress. This has the priority of a new stream. */
+  /**
+   * Raises the minimum window of a stream that can't otherwise progress. The request has the same priority in the
+   * budget as a new stream.
+   */
   raiseMinimum(): void {
     for (let extra = Math.max(this.#length, MAX_EXTRA_LENGTH); extra >= MIN_STEP_LENGTH; extra /= 2) {
       if (this.owner.isTrusted && this.#budget.fits(extra, 'stream')) {
@@ -310,7 +321,8 @@ export class LogReservation {
 
   #mayGrow(length: number, extra: number, reason: ReservationReason): boolean {
     if (!this.#canReleasePages) {
-      // Check only the budget, because a log that cannot release pages would stall permanently if denied.
+      // Check only the driver's budget and not the owner's quota, because a log that cannot release pages would stall
+      // permanently if denied.
       return this.#budget.fits(extra, this.owner.isTrusted ? 'message' : 'peerStream');
     }
     if (reason !== 'growth' && !this.#budget.acceptsRequest(extra)) {

@@ -17,9 +17,9 @@ import { cncFileLength } from '../config/driver-config.ts';
 import type { DriverResources } from '../shared/driver-resources.ts';
 
 /**
- * For each purpose, the fraction of the budget up to which it may reserve. So a shortage throttles the largest streams
- * first, and rejects new streams last. Peers cannot exceed `errorReply`. The headroom above `stream` is for Java and C
- * publishers, which write without reserving.
+ * For each purpose, the fraction of the budget up to which memory may be reserved for that purpose. So a shortage
+ * throttles the largest streams first, and rejects new streams last. Peers can never go beyond the fraction for
+ * `errorReply`. The headroom above `stream` is for Java and C publishers, which write without reserving.
  */
 const LIMIT_BY_PURPOSE = {
   peerGrowth: 21 / 32,
@@ -41,8 +41,10 @@ const FAIR_SHARE_FRACTION = 1 / 8;
 const AHEAD_FRACTION = 1 / 4;
 const REQUESTED_FRACTION = 1 / 8;
 /**
- * The maximum budget size from which headroom is computed. Headroom does not shrink with external usage, or several
- * drivers would leave none. The cap keeps a large, nearly full disk usable.
+ * Caps the budget size from which the headroom is computed. The headroom is the part of the budget that a purpose in
+ * `LIMIT_BY_PURPOSE` may not use.
+ * The headroom does not shrink when other processes use memory, or several drivers together would leave no headroom.
+ * Without this cap, the headroom would make a large, nearly full disk unusable.
  */
 const MAX_SHARED_LENGTH = 512 * 1024 * 1024;
 /** Free memory is measured again after this time, or after this fraction of the budget was reserved. */
@@ -52,8 +54,8 @@ const MEASUREMENT_FRACTION = 1 / 64;
 const REQUEST_LIFETIME_NS = 2 * NS_PER_SECOND;
 
 /**
- * The share of a container's memory limit for logs and peers' page tables: 1/2, leaving the rest to the heap. A small
- * container gives up to 2/3, so that 2 GiB fit 1,200 sessions.
+ * The share of a container's memory limit for logs and peers' page tables: 1/2, leaving the rest to the heap. In a
+ * small container the share is up to 2/3, so that 1,200 sessions fit into 2 GiB.
  */
 const CONTAINER_SHARE = { fraction: 1 / 2, smallFraction: 2 / 3, smallLength: 1365 * 1024 * 1024 };
 
@@ -81,7 +83,7 @@ export class MemoryBudget {
   /** The budget if nothing else uses shared memory. It can change when a file system or a limit is resized. */
   maxLength: number;
   logCount = 0;
-  /** The page tables that are reserved for peers. They shrink the budget in a container. */
+  /** The bytes that are reserved for the page tables of peers' logs. They reduce the budget in a container. */
   pageTablesLength = 0;
   readonly #resources: Resources;
   readonly #clock: Pick<Clock, 'nanoTime'>;
@@ -112,7 +114,10 @@ export class MemoryBudget {
     return Math.floor((this.#length * FAIR_SHARE_FRACTION) / this.logCount);
   }
 
-  /** The unreserved part of the fair-share pool. Older logs shrink to their new share only at a timer tick. */
+  /**
+   * The unreserved bytes in the part of the budget that is shared evenly (`FAIR_SHARE_FRACTION`). Older logs shrink to
+   * their new share only at a timer tick.
+   */
   get spareFairShareBytes(): number {
     return Math.max(Math.floor(this.#length * FAIR_SHARE_FRACTION) - this.#total.ahead, 0);
   }
@@ -200,7 +205,10 @@ export class MemoryBudget {
     }
   }
 
-  /** Describes what limits the budget. It omits changing values, because the error log stores each distinct message. */
+  /**
+   * Describes what limits the budget. The text omits values that change, because the error log stores each distinct
+   * message.
+   */
   get describeLimit(): MessageText {
     const { config, platform } = this.#resources;
     const directory = config.aeronDirectoryName;

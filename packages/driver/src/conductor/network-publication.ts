@@ -3,8 +3,8 @@
  * The conductor's half of a network publication. The sender's half is sender/sender-publication.ts. They share the log,
  * counters and one slot of state (shared/shared-publication-state.ts). Conductor only.
  *
- * When the publication reaches the state DONE, the conductor asks the sender to release it. The conductor removes the
- * publication after the sender has done so.
+ * When the publication reaches the state DONE, the conductor asks the sender to release the publication. The conductor
+ * removes the publication after the sender has done so.
  */
 
 import { Receipts, unblockLog } from '@aeron/codecs/internal';
@@ -121,7 +121,10 @@ export class NetworkPublication extends Publication<PublicationFlow> {
     }
   }
 
-  /** Whether lingering is over. A pending delivery receipt request extends it, because the sender must answer it. */
+  /**
+   * Whether lingering is over. A pending request for a delivery receipt extends the linger time, because the sender
+   * must still answer that request.
+   */
   protected override isLingerOver(nowNs: number): boolean {
     if (!this.isRevoked && new Receipts(this.log.metadata).requestCount !== this.#shared.completedRequestCount) {
       return this.#lingerDeadlineNs + this.dependencies.config.imageLivenessTimeoutNs - nowNs < 0;

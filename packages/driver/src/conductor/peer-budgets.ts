@@ -23,11 +23,20 @@ import { MemoryBudget, type ReservationPurpose } from './memory-budget.ts';
 
 const DEFAULT_MAX_MEMORY = 2 ** 30;
 const DEFAULT_BUDGET_FRACTION = 1 / 2;
-/** The counter buffer bytes per stream, for the default stream limit. A stream has five to nine counters. */
+/**
+ * The bytes of counter buffer per stream, from which the default limit on streams is computed. A stream has five to
+ * nine counters.
+ */
 const COUNTERS_LENGTH_PER_STREAM = 16 * 128;
-/** The term length above which a log does not fit a normal arena, so mapping it can cause a full garbage collection. */
+/**
+ * The term length above which a log does not fit a normal arena, so that mapping the log can cause a full garbage
+ * collection.
+ */
 const LARGE_TERM_LENGTH = 128 * 1024 * 1024;
-/** The fraction of its quota up to which a peer may reserve, by reason. The rest is kept for its new streams. */
+/**
+ * The fraction of its quota up to which a peer may reserve, for each `ReservationReason`. The rest is left for the
+ * peer's new streams.
+ */
 const QUOTA_FRACTIONS: Readonly<Record<ReservationReason, number>> = {
   growth: 1 / 2,
   backlog: 1 / 2,
@@ -35,14 +44,17 @@ const QUOTA_FRACTIONS: Readonly<Record<ReservationReason, number>> = {
 };
 /** While a peer uses less than this fraction of its quota, its images get their whole window in advance. */
 const LOW_USAGE_FRACTION = 1 / 16;
-/** Windows are not reserved in advance once all peers use this fraction: an attacker may have many addresses. */
+/**
+ * Windows are not reserved in advance once all peers together use this fraction of their limit, because an attacker may
+ * have many addresses.
+ */
 const LOW_TOTAL_USAGE_FRACTION = 7 / 8;
 /** Other streams leave this much of a quota free, so that a server can send a rejection reason on a small stream. */
 const ERROR_REPLY_BYTES = 256 * 1024;
 /**
- * The page table budget for all peers: half of the memory beyond `PROCESS_MEMORY_LENGTH`, at least 1/8 of the total,
- * and capped at the greater of `length` and 1/4 of the total. One peer may use 15/16 of it, so that 2 GiB fit 1,200
- * sessions from one address.
+ * The budget for the page tables of all peers. It is half of the memory beyond `PROCESS_MEMORY_LENGTH`, but at least
+ * 1/8 of the total memory. It is capped at the greater of `length` and 1/4 of the total memory.
+ * One peer may use 15/16 of this budget, so that 1,200 sessions from one address fit into 2 GiB.
  */
 const PAGE_TABLES = {
   remainderFraction: 1 / 2,
@@ -259,7 +271,10 @@ export class PeerBudgets {
     return this.#clock.nanoTime() / NS_PER_MS;
   }
 
-  /** Throws LIMIT_REACHED for a rejection. It reuses the error, because peers retry and capturing a stack is slow. */
+  /**
+   * Throws LIMIT_REACHED for a rejection. The error object is reused, because peers retry and capturing a stack is
+   * slow.
+   */
   #throwIfRejected(rejection: MessageText | undefined): void {
     if (rejection !== undefined) {
       if (this.#lastRejection?.message !== rejection) {

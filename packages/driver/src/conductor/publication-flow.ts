@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Flow control of a network publication between publisher and sender: the publisher may be one window ahead of the
- * slowest consumer. The consumers are the sender and the spies. One term behind them is not zeroed, so that the sender
- * can retransmit it. Runs in every duty cycle of the conductor.
+ * slowest consumer. The consumers are the sender and the spies. One term of data behind the consumers is not zeroed, so
+ * that the sender can retransmit that data. Runs in every duty cycle of the conductor.
  *
  *     cleaned ┐   for retransmits        slowest spy   sender        limit = slowest + window
  *     ────────┴──────────────────────────────┼──────────┼──────────────┼────▶ position
@@ -99,9 +99,12 @@ export class PublicationFlow extends PublisherFlow {
     this.state.hasSpies = this.hasSubscribers;
   }
 
-  /** Shares the position of the fastest spy with the sender, which follows it if spies simulate a connection. */
+  /**
+   * Shares the position of the fastest spy with the sender. The sender position follows that spy if spies simulate a
+   * connection.
+   */
   private updateMaxSpyPosition(): void {
-    // Cap it at the publisher's sampled position. The next duty cycle picks up any progress beyond that.
+    // Cap the spy position at the publisher's sampled position. The next duty cycle picks up any progress beyond that.
     const fastest = Math.min(this.fastest, this.producers.value);
     if (fastest > this.maxSpyPosition) {
       this.maxSpyPosition = fastest;

@@ -8,7 +8,7 @@
  *       └──────────────────────────────────────────────────────────────────────▲                         │ timeout
  *                                                                                                       DONE
  *
- * When it is DONE, its subscribers are unlinked. It is removed once the receiver has released it, too.
+ * In the state DONE, the image's subscribers are unlinked. The image is removed once the receiver has released it too.
  */
 
 import {
@@ -168,7 +168,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 
   get joinPosition(): number {
-    this.#updateFlow(); // the flow may be out of date, because the receiver does not signal each packet
+    this.#updateFlow(); // the flow control state may be out of date, because the receiver does not signal each packet
     return this.#flow.joinPosition();
   }
 
@@ -293,7 +293,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
    * Moves a draining image to LINGER once it is drained or revoked.
    *
    * @param isKeyRevoked whether the sender's security key was revoked. If so, the subscribers lose the unread data,
-   * because waiting for them to process it could take minutes.
+   * because waiting for them to process that data could take minutes.
    */
   #onDrainingTick(nowNs: number, isKeyRevoked: boolean): void {
     this.#subscribers.checkUntetheredDraining(nowNs);

@@ -174,7 +174,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   }
 
   get joinPosition(): number {
-    this.track(); // the flow may be out of date, because subscribers do not signal each message
+    this.track(); // the flow control state may be out of date, because subscribers do not signal each message
     return this.flow.joinPosition();
   }
 
@@ -188,7 +188,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     this.#refCount++;
   }
 
-  /** Decrements the count of clients, and ends the stream when it reaches zero. */
+  /** Decrements the count of clients, and ends the stream when the count reaches zero. */
   decRef(isSignalling: boolean): void {
     this.#countUnsignalled(isSignalling ? 0 : -1);
     this.#refCount--;
@@ -392,7 +392,10 @@ class BlockedPublisherCheck {
   #lastPosition: number;
   #timeOfLastMoveNs: number;
 
-  /** @param timeoutNs the unblock timeout (aeron.publication.unblock.timeout), which no live publisher reaches. */
+  /**
+   * @param timeoutNs the unblock timeout (aeron.publication.unblock.timeout), which is longer than any live publisher
+   * needs for a message.
+   */
   constructor(log: MappedLog, timeoutNs: number, consumerPosition: number, nowNs: number) {
     this.#log = log;
     this.#lastPosition = consumerPosition;
@@ -400,7 +403,10 @@ class BlockedPublisherCheck {
     this.#timeOfLastMoveNs = nowNs;
   }
 
-  /** Unblocks the message at `consumerPosition` if it is stuck beyond the timeout, and returns whether it did. */
+  /**
+   * Unblocks the message at `consumerPosition` if it is stuck beyond the timeout, and returns whether a message was
+   * unblocked.
+   */
   unblockIfStuck(publisherPosition: number, consumerPosition: number, nowNs: number): boolean {
     const { terms, metadata, termLength } = this.#log;
     const isStuck = this.#isStuck(publisherPosition, consumerPosition, nowNs);
@@ -408,9 +414,9 @@ class BlockedPublisherCheck {
   }
 
   /**
-   * Like `unblockIfStuck`, but for a stream that has no publishers left, so it unblocks without waiting for the
-   * timeout. The exception is a claim that has only moved the tail. Its publisher may have been closed in the middle of
-   * publishing, and is given the timeout to finish.
+   * Like `unblockIfStuck`, but for a stream that has no publishers left, so there is no need to wait for the timeout.
+   * The exception is a claim that has moved the tail but has no header yet. Its publisher may have been closed in the
+   * middle of publishing, and is given the timeout to finish.
    */
   unblockAbandoned(publisherPosition: number, consumerPosition: number, nowNs: number): boolean {
     const { terms, metadata, termLength } = this.#log;

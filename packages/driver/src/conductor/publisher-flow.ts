@@ -32,14 +32,14 @@ export interface PublisherFlowFields {
   readonly windowLength: number;
   readonly publisherPosition: AtomicCounter;
   readonly publisherLimit: AtomicCounter;
-  /** The log's memory reservation, if any. The publisher limit stays within it. */
+  /** The log's memory reservation, if any. The publisher limit stays within the reservation. */
   readonly reservation?: LogReservation | undefined;
 }
 
 /** @source aeron-driver/NetworkPublication, aeron-driver/IpcPublication (updatePublisherPositionAndLimit) */
 export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   override readonly windowLength: number;
-  /** Whether a Java or C client is publishing. Those write large messages without requesting memory first. */
+  /** Whether a Java or C client is publishing. Such clients write large messages without requesting memory first. */
   hasJavaOrCPublishers = false;
   /** Set when a publisher's memory request completes. The caller must wake the publishers, and clear this flag. */
   hasCompletedRequest = false;
@@ -122,7 +122,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   setPaused(isPaused: boolean): void {
     this.isPaused = isPaused;
     this.publisherLimit.set(isPaused ? Math.min(this.limit.value, this.producers.value) : this.limit.value);
-    // A full barrier, so that the publishers' position is next read only after the new limit is visible.
+    // This is a full barrier, so that the new limit is visible before the publishers' position is read again.
     fullFence();
   }
 
@@ -174,7 +174,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
     return position - offset + scanTermBlock(term, offset, this.termLength);
   }
 
-  /** Lowers the limit to the publisher's position, which stops it, and returns that position. */
+  /** Stops the publisher by lowering the limit to the publisher's position. @returns that position. */
   closeLimit(): number {
     this.limit.value = this.samplePublisherPosition();
     this.publisherLimit.setFrom(this.limit);
@@ -216,7 +216,10 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
     }
   }
 
-  /** Zeroes the log up to `length` bytes behind the slowest consumer, by at most one step or term per call. */
+  /**
+   * Zeroes the log up to the position `length` bytes behind the slowest consumer. One call zeroes at most
+   * `CLEAN_STEP_LENGTH` bytes, within one term.
+   */
   protected cleanBehind(length: number): void {
     this.cleaner.clean(Math.min(this.slowest - length - this.cleaner.position, CLEAN_STEP_LENGTH));
     this.isCleaning = this.slowest - length - this.cleaner.position >= CLEAN_STEP_LENGTH;

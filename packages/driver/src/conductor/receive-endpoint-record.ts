@@ -48,7 +48,10 @@ export class ReceiveEndpointRecord extends EndpointRecord {
     });
   }
 
-  /** Counts a subscription to a stream and session (undefined for all). Returns whether it is the first. */
+  /**
+   * Counts a subscription to a stream and session (undefined for all). Returns whether this is the first such
+   * subscription.
+   */
   addInterest(streamId: number, sessionId: number | undefined): boolean {
     const key = interestKey(streamId, sessionId);
     const count = (this.#interests.get(key) ?? 0) + 1;

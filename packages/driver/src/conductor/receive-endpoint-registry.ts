@@ -122,8 +122,8 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
   }
 
   /**
-   * Returns the address that decides the channel's network exposure: its `endpoint`, or else the publisher's address,
-   * because only the publisher learns the port.
+   * Returns the address that decides how exposed the channel is to the network. That is the channel's `endpoint`.
+   * Without an `endpoint` it is the publisher's address, because only the publisher learns the socket's port.
    */
   protected override listeningAddress(channel: UdpChannel): string | undefined {
     if (channel.hasExplicitEndpoint) {

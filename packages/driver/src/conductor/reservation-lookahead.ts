@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps a log's reservation ahead of its publishers, by a lookahead that follows their recent traffic. So a busy stream
- * has its whole window, and an idle stream reserves little. A publisher must request the memory for a message that is
- * larger than the lookahead. Conductor only.
+ * Keeps a log's memory reservation ahead of its publishers. The distance, called the lookahead, follows the publishers'
+ * recent traffic, which is counted in periods between timer ticks. So a busy stream has its whole window, and an idle
+ * stream reserves little. A publisher must request the memory for a message that is larger than the lookahead.
+ * Conductor only.
  */
 import {
   computeFragmentedFrameLength,
@@ -80,7 +81,10 @@ export class ReservationLookahead {
     return this.#shared.requestedLength > 0;
   }
 
-  /** Extends the reservation ahead of the publishers. Returns whether it granted a request, so they must be woken. */
+  /**
+   * Extends the reservation ahead of the publishers. Returns whether a memory request was granted, in which case the
+   * publishers must be woken.
+   */
   extend(published: number, consumed: number): boolean {
     const { reservation } = this;
     this.length = this.#lengthAt(published);
@@ -114,7 +118,8 @@ export class ReservationLookahead {
     const { reservation } = this;
     const isStuck = published === this.recentPosition && consumed >= reservation.end - this.mtuLength;
     if (reservation.isStarved && isStuck) {
-      // Everything was sent, but no pages are freed: the sender keeps them for retransmits until the stream advances.
+      // Everything was sent, but no pages are freed: the sender retains the pages for retransmits until the stream
+      // advances.
       reservation.raiseMinimum();
     }
     this.#periodEndNs = nowNs + MIN_PERIOD_NS;
@@ -123,7 +128,7 @@ export class ReservationLookahead {
     const { mustReleasePages } = reservation;
     this.length = mustReleasePages ? this.minLength : this.#lengthAt(published);
     if (mustReleasePages && !this.#hasGranted) {
-      this.#messageEnd = 0; // the publisher had a whole period to write it
+      this.#messageEnd = 0; // the publisher had from one tick to the next to write the message
     }
     this.#hasGranted = false;
     reservation.shrink(Math.max(published + this.length, this.#messageEnd));

@@ -24,7 +24,10 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
     super(dependencies, 'SendChannelEndpoint');
   }
 
-  /** Finds a channel's endpoint. @throws AeronError INVALID_URI if the channel has only a tag, which is unknown. */
+  /**
+   * Finds a channel's endpoint. @throws AeronError INVALID_URI if the channel consists only of a tag, and no endpoint
+   * has that tag.
+   */
   override find(channel: UdpChannel): SendEndpointRecord | undefined {
     const { tag, hasExplicitControl, hasExplicitEndpoint, controlMode } = channel;
     const hasOnlyTag = tag !== undefined && !hasExplicitControl && !hasExplicitEndpoint && controlMode !== 'manual';
@@ -35,7 +38,7 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
   }
 
   /**
-   * Asks the sender to open the sockets. Poll the status of the endpoint until they are open.
+   * Asks the sender to open the sockets. Poll the status of the endpoint until the sockets are open.
    *
    * @param registrationId of the first publication.
    * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.

@@ -21,8 +21,9 @@ export class SessionIds {
 
   constructor(reserved: ReservedSessionIds, firstSessionId: number) {
     this.#reserved = reserved;
-    // If the start is in the reserved range, shift it past the range by the same offset. Otherwise such drivers would
-    // all start with the same id, and a receiver would mix up their streams.
+    // If the random start is inside the reserved range, move it past the range, and keep its offset from the start of
+    // the range. Without the offset, all such drivers would start with the same id, and a receiver would mix up their
+    // streams.
     const { low, high } = reserved;
     const first = firstSessionId | 0;
     this.#nextSessionId = low <= first && first <= high ? (high + 1 + (first - low)) | 0 : first;

@@ -11,13 +11,16 @@ import {
   withFields,
 } from '@aeron/core/internal';
 
-/** The stall time before a warning. It exceeds the liveness timeouts, so a dead client is reported as such instead. */
+/**
+ * How long a stall must last before a warning. The time exceeds the liveness timeouts, so that a dead client is
+ * reported as dead and not as stalled.
+ */
 const STALL_WARNING_NS = 30e9;
 
 interface Stall {
   readonly position: number;
   readonly sinceNs: number;
-  /** Logs the end of the stall. It is set once the stall was logged. */
+  /** Logs the end of the stall. This function is set once the stall was logged. */
   logEnd?: () => void;
 }
 
@@ -31,14 +34,14 @@ export class StalledSubscribers {
     this.#describe = describe;
   }
 
-  /** Tracks one subscriber, which blocks the stream while it is at or below `limitPosition`. */
+  /** Tracks one subscriber, which blocks the stream while its position is at or below `limitPosition`. */
   check(counter: AtomicCounter, limitPosition: number, nowNs: number): void {
     const position = counter.get();
     const stall = this.#stalls.get(counter);
     if (position > limitPosition) {
       this.remove(counter);
     } else if (stall?.logEnd !== undefined) {
-      // The stall was already logged, and a little progress does not end it.
+      // The stall was already logged, and a little progress does not end the stall.
     } else if (stall?.position !== position) {
       this.#stalls.set(counter, { position, sinceNs: nowNs });
     } else if (nowNs - stall.sinceNs >= STALL_WARNING_NS) {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Conductor work that waits for other agents, written as a generator function. `yield` ends the duty cycle; the
- * function continues in the next one. `finally` blocks release its resources, even when it is abandoned.
+ * function continues in the next one. `finally` blocks release the function's resources, even when the work is
+ * abandoned.
  *
  *     function* addSomething(channel: string, dependencies: ConductorDependencies): Steps {
  *       const udpChannel = yield* awaitAddresses(channel, dependencies.nativeProxy.resolveChannel(channel, false));
@@ -10,7 +11,10 @@
  */
 import type { NativeRequest } from '../resources/native-resource-proxy.ts';
 
-/** Yielded while a command waits for a name lookup. It has changed nothing yet, so others may overtake it. */
+/**
+ * Yielded while a command waits for a name lookup. The command has changed nothing yet, so other commands may overtake
+ * it.
+ */
 export const AWAITS_LOOKUP = 'awaits-name';
 
 // biome-ignore lint/suspicious/noConfusingVoidType: a bare `yield` needs it
@@ -23,7 +27,10 @@ export function hasHostName(channel: string): boolean {
   return HOST_NAME.test(channel);
 }
 
-/** Waits for a channel's addresses. A command must call it before changing anything. @throws ControlProtocolError. */
+/**
+ * Waits for a channel's addresses. A command must call this function before changing anything. @throws
+ * ControlProtocolError.
+ */
 export function awaitAddresses<Result>(channel: string, request: NativeRequest<Result>): Steps<Result> {
   return awaitNativeResult(request, hasHostName(channel) ? AWAITS_LOOKUP : undefined);
 }

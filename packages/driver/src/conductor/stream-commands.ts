@@ -139,7 +139,10 @@ export function* addSpyLink(request: Request, dependencies: ConductorDependencie
   );
 }
 
-/** Adds a subscription link and responds immediately, so that the client learns of it before any of its images. */
+/**
+ * Adds a subscription link and responds immediately, so that the client learns of the subscription before any of the
+ * subscription's images.
+ */
 function addLink(
   request: Request,
   medium: Pick<SubscriptionLinkFields, 'kind' | 'spiedChannel'>,

@@ -10,8 +10,8 @@ import type { AtomicBuffer, CycleTime, Job, WaitQueue } from '@aeron/core/intern
 import { type BaseDependencies, ConductorStage } from './base-dependencies.ts';
 
 /**
- * The number of streams up to which all are polled in every pass when a client sends no signals. With more, an idle
- * stream is polled only every `IDLE_POLL_INTERVAL_NS`.
+ * When a client sends no wake-up signals, the conductor polls all streams in every pass, up to this number of streams.
+ * With more streams, an idle stream is polled only every `IDLE_POLL_INTERVAL_NS`.
  */
 export const POLL_ALL_MAX_STREAMS = 64;
 /** Number of updates without progress after which a stream is idle. */

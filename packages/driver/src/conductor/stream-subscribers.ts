@@ -83,8 +83,8 @@ export class StreamSubscribers {
   }
 
   /**
-   * Times out slow untethered subscribers. Lag is measured from the fastest subscriber, or from the end of the stream
-   * if all are untethered, so that they cannot block it by all being slow.
+   * Times out slow untethered subscribers. Lag is measured from the fastest subscriber. If all subscribers are
+   * untethered, lag is measured from the end of the stream, so that they can't block the stream by all being slow.
    */
   #checkUntethered(nowNs: number): void {
     if (this.#untethered.count === 0) {
@@ -219,7 +219,7 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
     return this.#subscriptions.find((untethered) => untethered.link === link)?.state.current;
   }
 
-  /** Advances each subscription's state. One at or below `windowLimitPosition` is too slow. */
+  /** Advances each subscription's state. A subscription at or below `windowLimitPosition` is too slow. */
   check(windowLimitPosition: number, nowNs: number): void {
     for (const untethered of [...this.#subscriptions]) {
       switch (untethered.state.current) {
@@ -236,7 +236,10 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
     }
   }
 
-  /** Replaces `check` while the stream drains. It only times out lingering subscriptions, so they stop blocking it. */
+  /**
+   * Called instead of `check` while the stream drains. Only times out lingering subscriptions, so that they stop
+   * blocking the stream.
+   */
   checkDraining(nowNs: number): void {
     for (const untethered of [...this.#subscriptions]) {
       if (untethered.state.current === 'LINGER') {

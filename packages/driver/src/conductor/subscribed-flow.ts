@@ -3,7 +3,8 @@
  * The positions of the subscribers of a stream: the part of flow control that is the same for publications and images.
  * Runs in every duty cycle of the conductor.
  *
- * Subscribers write their own positions to shared memory. Subclasses must limit them to what was published or received.
+ * Subscribers write their own positions to shared memory. Subclasses must limit these positions to what was published
+ * or received.
  *
  * @hot
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A subscription of a client, the streams that it reads, and its position in each of them. A subscription with IPC or
- * spy destinations has one link for each of them, all with the same registration id. Conductor only.
+ * spy destinations has one link for each destination, all with the same registration id. Conductor only.
  */
 
 import type { AtomicCounter, ManagedResource } from '@aeron/core/internal';
@@ -62,8 +62,8 @@ export class SubscriptionLink implements ManagedResource {
   readonly #events: DriverEvents;
   readonly #positions = new Map<Subscribable, AtomicCounter>();
   /**
-   * The session that the subscription reads. Undefined means any session, except for a response subscription, where it
-   * means that the session is not known yet.
+   * The session that the subscription reads. Undefined means any session, except for a response subscription, where
+   * undefined means that the session is not known yet.
    */
   #sessionId: number | undefined;
 

@@ -203,7 +203,10 @@ interface ScaledDefault {
   readonly value: number | boolean;
 }
 
-/** The fractions of the memory that cap the defaults. About three fast streams then fit. At 768 MiB, no cap applies. */
+/**
+ * Each default is capped at one of these fractions of the available memory. About three fast streams then fit. At 768
+ * MiB, no cap applies.
+ */
 const TERM_FRACTION = 1 / 12;
 const COUNTER_VALUES_FRACTION = 1 / 96;
 const WARNING_FRACTION = 1 / 4;
@@ -212,13 +215,14 @@ const MIN_COUNTER_VALUES_LENGTH = 2 ** 20;
 const KIB = 1024;
 
 /**
- * Returns the defaults that must be reduced for the available space. They grow monotonically with it, and the counters
- * grow in small steps, because a jump in the CnC file's size would leave less memory for logs.
+ * Returns the defaults that must be reduced for the available space. These defaults grow monotonically with the space.
+ * The counter buffer grows in small steps, because a jump in the CnC file's size would leave less memory for logs.
  */
 function scaledDefaults({ host, files }: ScalingPlatform, directory: string, isSparse: boolean): ScaledDefault[] {
   const space = allowedSpace(files, directory);
   const defaults = resolveSettings(driverSettings, {});
-  // Preallocate a log that cannot release pages, so that low memory rejects it now instead of stalling it later.
+  // If logs can't release pages, preallocate them. Low memory then rejects a new log immediately, instead of stalling
+  // its stream later.
   const wholeTermLength = isSparse && host.canFreePages ? undefined : scaledTermLength(space);
   const termLength = wholeTermLength ?? Math.max(2 ** Math.floor(Math.log2(space * TERM_FRACTION)), TERM_MIN_LENGTH);
   const fractionOfSpace = (fraction: number): number => Math.floor((space * fraction) / KIB) * KIB;
@@ -251,7 +255,7 @@ export function platformOptions({
 
 /**
  * The platform options for agents in the application's event loop. `auto` becomes `dgram`, the only transport that can
- * wake them.
+ * wake such agents.
  */
 export function cooperativePlatformOptions(config: PlatformConfig): NodePlatformOptions {
   const { datagramTransport } = config;

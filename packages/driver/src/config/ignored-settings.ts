@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings of the Java and C drivers that have no effect here. The driver reports any that are set at startup. */
+/**
+ * Settings of the Java and C drivers that have no effect here. At startup, the driver reports any of them that are set.
+ */
 import { ignored, settingsTable, text } from '@aeron/core/internal';
 
 const NO_PINNING = 'Node cannot pin threads to cores; taskset pins the process';

@@ -76,7 +76,7 @@ export type EndpointLossSupplier = () => EndpointLoss;
 
 type RandomInt32 = () => number;
 
-/** Returns the loss supplier for receive endpoints, if loss is configured. @throws ConfigurationError. */
+/** Returns the loss supplier for this kind of endpoint, if loss is configured. @throws ConfigurationError. */
 export function sendEndpointLoss(config: LossConfig, randomInt32: RandomInt32): EndpointLossSupplier | undefined {
   const isDebug = config.sendChannelEndpointSupplier === 'debug';
   const { outgoingInterceptors, incomingInterceptors } = config;
@@ -88,7 +88,7 @@ export function sendEndpointLoss(config: LossConfig, randomInt32: RandomInt32): 
   );
 }
 
-/** Returns the loss supplier for receive endpoints, if loss is configured. @throws ConfigurationError. */
+/** Returns the loss supplier for this kind of endpoint, if loss is configured. @throws ConfigurationError. */
 export function receiveEndpointLoss(config: LossConfig, randomInt32: RandomInt32): EndpointLossSupplier | undefined {
   const isDebug = config.receiveChannelEndpointSupplier === 'debug';
   const { outgoingInterceptors, incomingInterceptors } = config;

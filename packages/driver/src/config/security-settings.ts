@@ -54,8 +54,8 @@ export const securitySettings = settingsTable(
 );
 
 /**
- * Rejects setting only one of the key and peers files, which would silently disable security. Also rejects a private
- * key given as a path, which would leak into later messages.
+ * Rejects a configuration that names only the key file or only the peers file, which would silently disable security.
+ * Also rejects a private key in place of a path, because the key would leak into later error messages.
  */
 export function keyFilesProblem(config: SettingsConfig<typeof securitySettings>): string | undefined {
   if ([config.securityKeyFile, config.securityPeersFile].some((path) => path?.includes(PRIVATE_KEY_PREFIX))) {

@@ -42,7 +42,8 @@ export function driverHealthTarget(archive: ArchiveInfo | undefined): HealthTarg
     return {
       directories: [],
       healthOf: () => HEALTHY,
-      // Add `aeron_up` only while the driver is down, because the metrics of a running driver already include it.
+      // Add `aeron_up` only while the driver is down, because the metrics of a running driver already include that
+      // metric.
       metricLines: ({ isHealthy }) =>
         isHealthy ? [] : gaugeLines('aeron_up', '1 if the driver is running, 0 if not.', 0),
     };

@@ -23,7 +23,10 @@ import { HealthReader, type HealthTarget, unhealthy } from './health-reader.ts';
 import { type HealthServer, serveHealth } from './health-server.ts';
 
 const HEARTBEAT_INTERVAL_MS = 500;
-/** The nice value of the health thread. When it competes with a busy thread, it gets about a tenth of a core. */
+/**
+ * The nice value of the health thread. When competing with a busy thread, the health thread gets about a tenth of a
+ * core.
+ */
 const NICENESS = 10;
 
 export const healthSettings = settingsTable({
@@ -102,7 +105,8 @@ export async function serveProbes<Info>(
 }
 
 /**
- * The health thread's main function. It posts one message: null if it is listening, or else the reason for the failure.
+ * The health thread's main function. The function posts one message: null if the server is listening, or else the
+ * reason for the failure.
  */
 export async function runHealthThread<Info>(createTarget: (info: Info) => HealthTarget): Promise<void> {
   const context = nodeThreadContext();

@@ -19,7 +19,7 @@ export interface Health {
   readonly isHealthy: boolean;
   readonly isReady: boolean;
   readonly problem?: string;
-  /** Set if disk space is low. The server stays ready, because clients must reach it to delete data. */
+  /** Set if disk space is low. The server stays ready, because clients must reach the server to delete data. */
   readonly warning?: string;
 }
 
@@ -27,7 +27,10 @@ export function unhealthy(problem: string): Health {
   return { isHealthy: false, isReady: false, problem };
 }
 
-/** Marks `health` as not ready if there are problems. It stays healthy: a restart does not fix a hung disk. */
+/**
+ * Marks `health` as not ready if there are problems. The process still counts as healthy, because a restart does not
+ * fix a hung disk.
+ */
 export function withProblems<State extends Health>(health: State, problems: readonly string[]): State {
   const problem = [...problems, health.problem ?? []].flat().join('; ');
   return problems.length === 0 ? health : { ...health, isReady: false, problem };
@@ -40,9 +43,9 @@ export interface HealthTarget<State extends Health = Health> {
   /** Evaluates the target's health. Called only while the driver is running. */
   healthOf(counters: CountersReader, nowMs: number): State | Health;
   /**
-   * Returns the subject's own metric lines. They replace the driver's metrics of the same names.
+   * Returns the target's own metric lines. They replace the driver's metrics of the same names.
    *
-   * @param counters undefined if the subject is not healthy.
+   * @param counters undefined if the target is not healthy.
    */
   metricLines(health: State | Health, counters: CountersReader | undefined): string[];
 }
@@ -163,8 +166,8 @@ interface Collected {
 const PUBLIC_LABELS = ['archive_id', 'agent', 'cluster_id', 'service_id', 'role', 'follower_id', 'le'];
 
 /**
- * Collects the driver's metrics, except those of individual streams. There are many of those, and they would reveal the
- * addresses of clients.
+ * Collects the driver's metrics, except those of individual streams. The stream metrics are numerous, and would reveal
+ * the addresses of clients.
  */
 function driverMetrics(countersReader: CountersReader): Promise<Collected>[] {
   const metrics: { get(): Promise<Collected> }[] = [];

@@ -30,18 +30,22 @@ export const MAX_CONNECTIONS = 256;
 const CONNECTION_TIMEOUT_MS = 10_000;
 const MAX_HEAD_LENGTH = 8192;
 /**
- * The maximum number of socket reads for one request. It bounds the work that a peer can cause by sending its request
- * byte by byte.
+ * The maximum number of socket reads for one request. The limit bounds the work that a peer can cause by sending its
+ * request byte by byte.
  */
 const MAX_READ_COUNT = 32;
 /**
- * The listen backlog, if `somaxconn` allows it. It is large, because a full queue would drop the connection of a probe.
+ * The listen backlog, which `somaxconn` may cap. The value is large, because a full queue would drop the connection of
+ * a probe.
  */
 const BACKLOG = 4096;
-/** How long a health check result is cached. A check scans all counters, so probes that arrive together share it. */
+/**
+ * How long a health check result is cached. A check scans all counters, so probes that arrive together share one
+ * result.
+ */
 const HEALTH_CACHE_TTL_MS = 10;
 /**
- * After collecting the metrics, the server pauses for this multiple of the time taken before it collects them again.
+ * After collecting the metrics, the server pauses for this multiple of the collection time before the next collection.
  */
 const METRICS_DELAY_FACTOR = 10;
 const MAX_METRICS_DELAY_MS = 1000;
@@ -122,7 +126,7 @@ function readHead(socket: Socket, onHead: (head: string) => void): void {
   socket.on('data', onData).on('end', onEnd);
 }
 
-/** The open connections. At `MAX_CONNECTIONS`, the address with the most connections loses its oldest one. */
+/** The open connections. At `MAX_CONNECTIONS`, the address with the most connections loses its oldest connection. */
 class Connections {
   /** The connections of each remote address, oldest first. */
   readonly #byAddress = new Map<string, Set<Socket>>();
@@ -172,7 +176,7 @@ class ResponseProvider {
   #healthExpiryMs = 0;
   /**
    * The connections that wait for the next collection of metrics. Waiting ensures that no request gets values that were
-   * collected before it arrived.
+   * collected before the request arrived.
    */
   readonly #scrapers = new Map<Socket, (response: HttpResponse) => void>();
   #timer: NodeJS.Timeout | undefined;

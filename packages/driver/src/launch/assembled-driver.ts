@@ -125,7 +125,7 @@ export class AssembledDriver {
     }
   }
 
-  /** Opens the driver to clients. Call it when all agents exist. */
+  /** Opens the driver to clients. Call this method when all agents exist. */
   open(): void {
     const { config, events, toDriver, platform } = this.resources;
     signalReady(this.#files.cnc, toDriver, platform.clock);
@@ -141,7 +141,7 @@ export class AssembledDriver {
     return threadIdleStrategy(thread, config, systemCounters.get('CONTROLLABLE_IDLE_STRATEGY'));
   }
 
-  /** Releases the files. Call it instead of `open` if an agent could not be started. */
+  /** Releases the files. Call this method instead of `open` if an agent could not be started. */
   discard(): void {
     this.#isClosed = true;
     this.#errorHandler.close();
@@ -149,7 +149,8 @@ export class AssembledDriver {
   }
 
   /**
-   * Tells clients that the driver stopped, and releases the files. Call it after all agents have closed. Idempotent.
+   * Tells clients that the driver stopped, and releases the files. Call this method after all agents have closed.
+   * Idempotent.
    */
   close(): void {
     if (this.#isClosed) {

@@ -63,7 +63,7 @@ export interface DriverDependencies {
    * Runs the driver in the calling thread instead of a new one. If the other agents have their own threads, only the
    * conductor runs in the calling thread. This option is for processes that do little else.
    *
-   * With `cooperative`, the driver never blocks the event loop. With `owner`, it blocks the event loop for some
+   * With `cooperative`, the driver never blocks the event loop. With `owner`, the driver blocks the event loop for some
    * milliseconds at a time, and uses less CPU when idle.
    */
   readonly callingThread?: ThreadSharing;
@@ -189,7 +189,7 @@ function checkTransferable(config: DriverConfig, dependencies: DriverDependencie
   }
 }
 
-/** Creates the driver's callbacks. @param close closes the driver. By default, a termination request calls it. */
+/** Creates the driver's callbacks. @param close closes the driver. By default, a termination request calls `close`. */
 export function createHooks(
   { config, dependencies, platform }: LaunchConfig,
   diagnostics: DriverDiagnostics,
@@ -199,7 +199,7 @@ export function createHooks(
   const logger = new ComponentLogger('driver', target, platform.clock);
   const logAndHandle = logger.errorHandlerFor(dependencies);
   // Aeron's drivers keep stream errors off standard error, and their tests require that. The exceptions are errors that
-  // no user would look for in the error log: a key revocation without effect, and messages lost at shutdown.
+  // no user would look for in the error log: a key revocation that had no effect, and messages lost at shutdown.
   const isLogged = (error: Error): boolean =>
     standardOptionsOf(target) === undefined ||
     (isAeronError(error) && error.code.startsWith('SECURITY')) ||

@@ -181,8 +181,9 @@ export class MediaDriver implements AsyncDisposable {
    * Closes the driver: closes its agents, notifies the clients, and deletes the directory if the settings require it.
    * Idempotent.
    *
-   * First it waits up to `closeTimeoutNs` until everything published has reached the receivers, and has been read by
-   * the driver's own subscribers. The error handler gets NOT_DELIVERED for each stream that is still undelivered then.
+   * First this method waits up to `closeTimeoutNs` until everything published has reached the receivers, and has been
+   * read by the driver's own subscribers. The error handler gets NOT_DELIVERED for each stream that is still
+   * undelivered then.
    *
    * @throws the error that the driver failed with, as `closed` does.
    */
@@ -192,7 +193,8 @@ export class MediaDriver implements AsyncDisposable {
   }
 
   /**
-   * @internal Waits for published data to be delivered, as `close` does first. It waits only once, and never rejects.
+   * @internal Waits for published data to be delivered, which is the first step of `close`. This method waits only
+   * once, and never rejects.
    */
   deliver(): Promise<void> {
     const { platform, config, hooks } = this.#setup;
@@ -225,7 +227,7 @@ export class MediaDriver implements AsyncDisposable {
   }
 }
 
-/** Starts a driver that releases its directory when it has closed, or when this thread exits. */
+/** Starts a driver that releases its directory after closing, or when this thread exits. */
 async function startIn(
   directory: OwnedDirectory,
   setup: DriverSetup,
@@ -236,8 +238,8 @@ async function startIn(
       cancelOnExit();
       directory.release(hasStarted);
     } catch (error) {
-      // Windows can't delete a file while a client maps it. The driver still stopped successfully, so this is only a
-      // warning.
+      // Windows can't delete a file while a client has the file mapped. The driver still stopped successfully, so this
+      // is only a warning.
       const details = withFields`aeron.dir=${setup.config.aeronDirectoryName}`;
       setup.hooks.logger.log('CLEANUP_FAILED', withFields`failed to delete: ${details}: ${toError(error).message}`);
     }

@@ -96,7 +96,8 @@ export class TimeTrackingNameResolver implements NameResolverAgent {
   readonly #events: DriverEvents;
 
   /**
-   * @param delegate the resolver to measure. It is polled and closed together with this one, if it has those methods.
+   * @param delegate the resolver to measure. Its `doWork` and `close`, if present, are called from this resolver's
+   * methods of the same names.
    */
   constructor(
     delegate: NameResolver & Partial<NameResolverAgent>,

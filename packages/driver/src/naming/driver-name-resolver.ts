@@ -139,8 +139,8 @@ export class DriverNameResolver implements NameResolverAgent {
   }
 
   /**
-   * Whether no neighbor has an address yet. Until one has, sending this driver's name is postponed, so that it goes out
-   * as soon as an address is known rather than at the next interval.
+   * Whether no neighbor has an address yet. While that is true, sending this driver's name is postponed, so that the
+   * name is sent as soon as an address is known rather than at the next interval.
    */
   #isWaitingForFirstNeighbor(): boolean {
     return this.#neighbors.size === 0 && this.#bootstrap.every(({ address }) => address === undefined);
@@ -204,8 +204,8 @@ export class DriverNameResolver implements NameResolverAgent {
 
   #onEntry(entry: ResolutionEntry, sourceAddress: string, nowNs: number): void {
     const { isSelf, hostName: name, udpPort: port } = entry;
-    // Ignore this driver's own name when it comes back. It can come with any address of this machine, but always with
-    // this driver's UDP port. The same name with a different port belongs to another driver.
+    // Ignore this driver's own name when another driver sends it back. The name can arrive with any address of this
+    // machine, but always with this driver's UDP port. The same name with a different port belongs to another driver.
     if (name === this.#config.resolverName && port === this.#localAddress().port) {
       return;
     }
@@ -244,8 +244,8 @@ export class DriverNameResolver implements NameResolverAgent {
   }
 
   /**
-   * Whether an address is this driver's own, which happens when drivers share one bootstrap neighbor list. It must be
-   * skipped, because an encrypted socket does not respond to its own handshakes.
+   * Whether an address is this driver's own, which happens when drivers share one bootstrap neighbor list. Such an
+   * address must be skipped, because an encrypted socket does not respond to its own handshakes.
    */
   #isOwn({ address, port }: SocketAddress): boolean {
     const local = this.#localAddress();
@@ -316,7 +316,7 @@ class BootstrapNeighbor {
 // The drivers with which this driver exchanges names. Their number is limited, because any host can send names. Runs in
 // the native-resource agent.
 
-/** The maximum number of neighbors. Each one costs traffic, because it gets all known names every few seconds. */
+/** The maximum number of neighbors. Each neighbor costs traffic, because it gets all known names every few seconds. */
 export const MAX_NEIGHBORS = 256;
 
 interface Neighbor {

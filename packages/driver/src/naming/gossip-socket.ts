@@ -65,11 +65,11 @@ export class GossipSocket {
   }
 
   /**
-   * Opens the socket without blocking. Call it until it returns true.
+   * Opens the socket without blocking. Call this method repeatedly until it returns true.
    *
    * @returns whether the socket is open.
-   * @throws AgentTerminationError if it can't be opened. Other drivers could not find this one, so it must not
-   * continue.
+   * @throws AgentTerminationError if the socket can't be opened. Other drivers could then not find this driver, so this
+   * driver must stop.
    */
   open(): boolean {
     if (this.#socket === undefined) {

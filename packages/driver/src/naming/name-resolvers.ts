@@ -121,7 +121,8 @@ export class CsvNameResolver implements NameResolver {
   readonly #delegate: NameResolver;
 
   /**
-   * @param delegate resolves the host that a row of the table gives for a name. It also resolves names without a row.
+   * @param delegate resolves the host that a row of the table gives for a name. The delegate also resolves names that
+   * have no row.
    */
   constructor(rows: readonly ToggledCsvRow[], delegate: NameResolver) {
     this.#rows = new Map(rows.map((row) => [row.name, row]));

@@ -20,8 +20,9 @@ const INCIDENT_INDICATORS: readonly FindingCode[] = [
 const UNREACHABLE_CODES = ['WAITING_FOR_MEMBERS', 'QUORUM_UNREACHABLE'];
 
 /**
- * The incident indicators that may only be symptoms of another indicator, or of an earlier entry of this list. Every
- * unlisted indicator is a root cause. If there is no root cause, the first symptom found in this order is used instead.
+ * The signs of a cluster incident that may be only symptoms, either of an unlisted sign or of an earlier entry in this
+ * list. Every unlisted sign is a root cause. If there is no root cause, the first symptom found in this order is used
+ * as the cause.
  */
 const SYMPTOMS = [
   ...UNREACHABLE_CODES,
@@ -137,7 +138,7 @@ function findRootCauses(related: readonly Finding[]): Finding[] {
   return loggedCauses.length > 0 ? loggedCauses : firstOf(SYMPTOMS, indicators);
 }
 
-/** A symptom belongs to the cause of its kind, or else to a cause on its driver, or else to the first cause. */
+/** A symptom belongs to a cause of the same kind, or else to a cause on the same driver, or else to the first cause. */
 function withSymptoms(causes: readonly Finding[], related: readonly Finding[]): Finding[] {
   const causeOf = (symptom: Finding): Finding | undefined =>
     causes.find((cause) => findingKind(cause) === findingKind(symptom)) ??
@@ -154,7 +155,10 @@ function withSymptoms(causes: readonly Finding[], related: readonly Finding[]): 
   );
 }
 
-/** Attaches symptoms to a cause, and raises its severity to that of the most severe incident indicator among them. */
+/**
+ * Attaches symptoms to a cause, and raises the cause's severity to that of the most severe symptom that indicates an
+ * incident.
+ */
 function mergeSymptoms(cause: Finding, symptoms: readonly Finding[]): Finding {
   const indicators = [cause, ...symptoms.filter(({ code }) => INCIDENT_INDICATORS.includes(code))];
   const severity =

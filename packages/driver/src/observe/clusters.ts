@@ -12,8 +12,8 @@ import { formatCount, formatDuration } from './format.ts';
  */
 const ABANDONED_MS = 10_000;
 /**
- * A running consumer that finishes nothing counts as stuck once a message is overdue by this long. It is twice the
- * default deadline of a handler.
+ * A running consumer that finishes nothing counts as stuck once a message is overdue by this long. The time is twice
+ * the default deadline of a handler.
  */
 const STUCK_MS = 60_000;
 /** A consumer counts as lagging once a message is overdue by this long, as in the alert AeronConsumerBehind. */
@@ -29,8 +29,8 @@ export interface Cluster {
   readonly key: string;
   readonly nodes: readonly ClusterNode[];
   /**
-   * The running member with the latest leadership term, from which the topics are read. All members have the same
-   * topics, so it need not be the leader.
+   * The running member with the latest leadership term, whose counters provide the topics. All members have the same
+   * topics, so this member need not be the leader.
    */
   readonly referenceMember: ClusterNode | undefined;
 }
@@ -53,9 +53,9 @@ export function groupIntoClusters(drivers: readonly DriverState[]): Cluster[] {
 }
 
 /**
- * Returns a member's incarnation id. A Java member, or a member with an empty directory, has none. It is then given the
- * id of the other members with its cluster id, if they all share one incarnation id and no running one has its member
- * id.
+ * Returns a member's incarnation id. A Java member, or a member with an empty directory, has none. Such a member
+ * inherits the incarnation id of the other members with its cluster id, on two conditions: they all share one
+ * incarnation id, and no running member among them has the same member id.
  */
 function incarnationOf(member: MemberState, all: readonly ClusterNode[]): string | null {
   const others = all.filter((each) => each.member.clusterId === member.clusterId && each.member.incarnationId !== null);
@@ -80,7 +80,8 @@ function findReferenceMember(nodes: readonly ClusterNode[]): ClusterNode | undef
 }
 
 /**
- * The time without contact after which a follower counts as unreachable. Normally it responds several times a second.
+ * The time without contact after which a follower counts as unreachable. Normally a follower responds several times a
+ * second.
  */
 const UNREACHABLE_AFTER_MS = 3000;
 

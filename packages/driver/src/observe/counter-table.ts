@@ -55,7 +55,7 @@ export class CopiedCounter {
     return this.#copy.getCounterReferenceIdBigInt(this.id);
   }
 
-  /** Raw text from shared memory. Make it printable before printing. */
+  /** Raw text from shared memory. Pass it through `printable` before printing. */
   get label(): string {
     return this.#copy.getCounterLabel(this.id);
   }
@@ -103,7 +103,7 @@ export class CounterTable {
         COUNTER_METADATA_LENGTH,
       );
       values.putBytes(id * COUNTER_LENGTH, mapped.valuesBuffer, id * COUNTER_LENGTH, COUNTER_LENGTH);
-      // Read the value again as one word, because the byte copy may have caught it halfway through a change.
+      // Read the value again as one word, because the byte copy may have been a torn read.
       values.putBigInt64(id * COUNTER_LENGTH, mapped.getCounterValueBigInt(id));
       return true;
     };

@@ -13,7 +13,7 @@ export interface MetricReading {
 }
 
 export interface CountReading extends MetricReading {
-  /** The count's recent increase. It resets to 0 after 30 s without a change. */
+  /** The count's recent increase. This value resets to 0 after 30 s without a change. */
   readonly recent: number;
 }
 
@@ -46,7 +46,10 @@ export interface StreamState {
   /** The position up to which the stream was published or, for an image, received without gaps. */
   readonly position: MetricReading;
   readonly naks: CountReading;
-  /** Memory that its log holds. Null if the driver does not report it, as with the Java and C drivers. */
+  /**
+   * The memory that the stream's log uses. Null if the driver does not report this value, as with the Java and C
+   * drivers.
+   */
   readonly memoryBytes: number | null;
   readonly subscribers: readonly SubscriberState[];
 }
@@ -205,7 +208,7 @@ export interface Diagnosis {
   readonly advice: string;
   /** The code of the underlying member problem or logged error, if any. */
   readonly reportedCode?: string | undefined;
-  /** Present if it is about one member, because several clusters can share a driver. */
+  /** Present if the finding is about one member, because several clusters can share a driver. */
   readonly clusterId?: number;
 }
 

@@ -49,7 +49,8 @@ export function explain(drivers: readonly DriverState[], flows: readonly Flow[] 
 // Diagnoses problems of a driver, or of an archive or a cluster member that uses it.
 
 /**
- * Less free memory than this gives a warning. It is the log size of one IPC publication with the default term length.
+ * Less free memory than this gives a warning. The value is the log size of one IPC publication with the default term
+ * length.
  */
 const LOW_MEMORY_BYTES = 3 * 64 * 1024 ** 2;
 const LOW_DISK_BYTES = 1024 ** 3;
@@ -309,8 +310,8 @@ function blockedBySubscriber(flow: Flow, reader: FlowReader): Diagnosis {
 }
 
 /**
- * Reports a subscriber whose backlog fills the receiver window. It uses only the receiving driver's state, so it can't
- * tell whether the publisher is blocked: that depends on the sender's flow control.
+ * Reports a subscriber whose backlog fills the receiver window. This rule uses only the receiving driver's state, and
+ * so can't tell whether the publisher is blocked: that depends on the sender's flow control.
  */
 function windowFull(flow: Flow, reader: FlowReader): Diagnosis {
   const { backlogBytes, stalledMs } = reader.subscriber;

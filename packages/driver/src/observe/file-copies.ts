@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Copies parts of files that other processes write. They are never mapped: reading a mapped file that was truncated
- * raises SIGBUS.
+ * Copies parts of files that other processes write. The files are never mapped: reading a mapped file that was
+ * truncated raises SIGBUS.
  */
 import { AeronError, AtomicBuffer, type Files, type OpenFile, withFields } from '@aeron/core/internal';
 
@@ -41,8 +41,8 @@ export function copyUsed(file: OpenFile, offset: number, maxLength: number): Ato
 }
 
 /**
- * Runs `read`, and returns undefined if it throws. It is for optional information, whose files can be missing, corrupt,
- * or not readable by this user.
+ * Runs `read`, and returns undefined if it throws. Use this function for optional information, whose files can be
+ * missing, corrupt, or not readable by this user.
  */
 export function ifReadable<T>(read: () => T): T | undefined {
   try {

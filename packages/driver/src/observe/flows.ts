@@ -59,8 +59,8 @@ export function buildFlows(drivers: readonly DriverState[]): Flow[] {
 
 /**
  * Returns two keys for matching an image with its publication. The exact key includes the endpoint, because two streams
- * can have the same session id if users chose it. The loose key omits the endpoint, because the two sides can spell the
- * endpoint differently.
+ * can have the same session id if users chose the ids. The loose key omits the endpoint, because the two sides can
+ * spell the endpoint differently.
  */
 function matchKeysOf({ streamId, sessionId, channel }: StreamState): [exact: string, loose: string] {
   const loose = `${streamId} ${sessionId}`;
@@ -68,9 +68,9 @@ function matchKeysOf({ streamId, sessionId, channel }: StreamState): [exact: str
 }
 
 /**
- * Returns the number of bytes that wait for the sender or for the slowest subscriber. It adds up the backlogs within
- * each driver, and ignores data in transit. It never compares positions across drivers, because they are sampled at
- * different times.
+ * Returns the number of bytes that wait for the sender or for the slowest subscriber. The function adds up the backlogs
+ * within each driver, and ignores data in transit. It never compares positions across drivers, because the drivers are
+ * sampled at different times.
  */
 export function backlogOf({ source, publication, readers }: Flow): number {
   const unsentBytes = publication?.sender ? source.position.value - publication.sender.sent.value : 0;

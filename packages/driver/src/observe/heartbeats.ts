@@ -31,7 +31,8 @@ export function findStuckAgents(
   heartbeats: readonly (readonly [string | undefined, number])[],
   nowMs: number,
 ): string[] {
-  // The counter of a killed agent stays for some seconds next to its successor's, so only the newest time counts.
+  // The counter of a killed agent remains for some seconds next to the counter of the restarted agent, so only the
+  // newest heartbeat counts.
   const newest = new Map(heartbeats.toSorted(([, a], [, b]) => a - b));
   return [...newest]
     .filter(([, timeMs]) => timeMs > 0 && nowMs - timeMs > STUCK_MS)

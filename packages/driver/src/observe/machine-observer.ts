@@ -44,7 +44,8 @@ export class MachineObserver {
     this.#searchProcesses();
     const rootFiles = this.#roots.flatMap((root) => {
       const found = findFilesBelow(files, root);
-      // If a root has no files, use the path of its missing CnC file, so that the root is reported as unreadable.
+      // If a given directory has no Aeron files, use the path of its missing CnC file, so that the directory is
+      // reported as unreadable.
       return found.length > 0 ? found : [cncFilePath(root)];
     });
     const markPaths = new Set([...rootFiles, ...this.#mappedFiles].filter((path) => !isCncFile(path)));
@@ -93,7 +94,7 @@ export class MachineObserver {
 
   /**
    * Returns the directories of the drivers to observe. Files left by drivers that stopped earlier are ignored, but a
-   * driver that stops while it is observed stays in the list.
+   * driver that stops during the observation stays in the list.
    */
   #foundDrivers(): string[] {
     const platform = this.#platform;

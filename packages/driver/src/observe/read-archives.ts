@@ -45,7 +45,8 @@ export function readArchives(
         directory === undefined
           ? undefined
           : ifReadable(() => withFile(files, `${directory}/archive.catalog`, readCatalog));
-      // A mark file can be on another disk than its archive, so use its directory only if the catalog is there too.
+      // A mark file can be on another disk than its archive, so use the mark file's directory only if the catalog is
+      // there too.
       const archiveDir = catalog === undefined ? undefined : directory;
       const active = activeRecordings(sample, archiveId, catalog);
       const activeIds = new Set(active.map((recording) => recording.id));

@@ -30,8 +30,8 @@ import { ERROR_LOG_LENGTH_MAX } from './read-errors.ts';
 export type ObserverPlatform = Pick<Platform, 'clock' | 'files' | 'host'>;
 
 /**
- * The maximum number of counters to read, which is a driver's default capacity. It limits the memory that a corrupt
- * file can make the observer allocate.
+ * The maximum number of counters to read, which is a driver's default capacity. This limit bounds the memory that a
+ * corrupt file can make the observer allocate.
  */
 const COUNTERS_MAX = 65_536;
 

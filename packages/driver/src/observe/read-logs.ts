@@ -25,8 +25,8 @@ export interface ImageLengths {
 }
 
 /**
- * Reads the exact positions of publications. A driver copies them to its counters only once a second, which hides the
- * back pressure of a fast stream.
+ * Reads the exact positions of publications. A driver copies the positions to its counters only once a second, which
+ * hides the back pressure of a fast stream.
  */
 export function readPublisherPositions(
   files: Files,

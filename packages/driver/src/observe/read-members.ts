@@ -135,8 +135,8 @@ function memberIdOf({ markFiles: marks, clients }: DriverSample, clusterId: numb
  * consensus module publishes or reads.
  */
 function appendPositionOf({ table }: DriverSample, { publications, images }: Streams, clientId: number): number | null {
-  // Java Aeron 1.47 does not report a publication's owner. If the driver has only one member, assume that it is the
-  // owner.
+  // Java Aeron 1.47 does not report a publication's owner. If the driver has only one member, assume that this member
+  // is the owner.
   const isOnlyMember = table.of(CLUSTER_COUNTERS.CONSENSUS_MODULE_STATE).length === 1;
   const moduleStreams = [
     ...publications.filter(({ client }) => client.id === clientId || (client.id === 0 && isOnlyMember)),

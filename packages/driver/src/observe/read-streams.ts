@@ -37,7 +37,7 @@ export function readPublications(sample: DriverSample, positions: ReadonlyMap<nu
     const readers = subscribers.get(id) ?? [];
     const sender = senders.get(id);
     const consumers = sender === undefined ? readers : [sender, ...readers];
-    // The driver copies the publisher's position only periodically, so consumers can seem to be ahead of it.
+    // The driver copies the publisher's position only periodically, so consumers can seem to be ahead of the publisher.
     const published = consumers.reduce(
       (max, { value }) => Math.max(max, value),
       Math.max(counter.value, positions.get(id) ?? 0),
@@ -148,7 +148,7 @@ function readSubscriber(
   const id = counter.keyInt64(STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET);
   const { value } = counter;
   const consumed = trends.reading(`consumed ${sourceId} ${id}`, value);
-  // The backlog at which the window counts as full. The sender sees progress in steps, so it never quite fills the
+  // The backlog at which the window counts as full. The sender sees progress in steps, and so never quite fills the
   // window.
   const fullLength = window && Math.max(window.length / 2, consumed.rate > 0 ? 0 : window.length - window.mtuLength);
   return {

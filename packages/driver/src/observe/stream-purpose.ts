@@ -4,7 +4,8 @@ import type { Flow } from './flows.ts';
 import { channelParameter } from './format.ts';
 
 /**
- * The default stream ids of a cluster. Applications may use the same ids, so they apply only if one end is a member.
+ * The default stream ids of a cluster. Applications may use the same ids, so these ids identify a cluster stream only
+ * if one end is a member.
  */
 export const CLUSTER_STREAMS: Readonly<Record<number, string>> = {
   100: 'Cluster log',
@@ -36,7 +37,8 @@ export function streamPurposeOf(flow: Flow): string | undefined {
   const { publication, readers, source } = flow;
   const names = [publication?.client.name ?? '', ...readers.map(({ subscriber }) => subscriber.client.name)];
   const hasModule = names.some((name) => MODULE.test(name));
-  // The driver of Java Aeron 1.47 does not report a publication's owner, so the module may be the unknown publisher.
+  // The driver of Java Aeron 1.47 does not report a publication's owner, so the consensus module may be the unknown
+  // publisher.
   const isServiceStream = SERVICE_STREAM_IDS.includes(source.streamId) || publication?.client.id === 0;
   const hasMember = hasModule || (isServiceStream && names.some((name) => SERVICE.test(name)));
   const purpose = archivePurposeOf(flow) ?? (hasMember ? CLUSTER_STREAMS[source.streamId] : undefined);

@@ -26,11 +26,13 @@ import { StreamInterest } from './stream-interest.ts';
 /** Time after which a SETUP that did not arrive is requested again. */
 const PENDING_SETUP_TIMEOUT_NS = 1_000_000_000;
 /**
- * Maximum number of images per stream that are being created for one peer. Further SETUPs are ignored; senders resend
- * them.
+ * Maximum number of concurrent image creations per stream and peer. Further SETUPs are ignored; senders resend them.
  */
 export const MAX_CREATIONS_IN_PROGRESS = 128;
-/** The maximum number of images being created for all peers. It is higher, so that one peer can't starve the others. */
+/**
+ * The maximum number of concurrent image creations for all peers together. It is higher than the limit per peer, so
+ * that one peer can't starve the others.
+ */
 const MAX_CREATIONS_OF_ALL_PEERS = 2 * MAX_CREATIONS_IN_PROGRESS;
 
 /** Minimum interval between two session limit errors of a stream, because SETUPs may arrive in a flood. */
@@ -155,8 +157,8 @@ export class DataPacketDispatcher {
   }
 
   /**
-   * Stops dispatching packets to the image. If its stream has not ended, packets of its session are ignored until the
-   * conductor ends the cool-down.
+   * Stops dispatching packets to the image. If the image's stream has not ended, packets of that session are ignored
+   * until the conductor ends the cool-down.
    *
    * @cold
    */
@@ -239,7 +241,10 @@ export class DataPacketDispatcher {
     }
   }
 
-  /** Handles a round-trip measurement. It replies to a publication's request, and passes a reply to its image. */
+  /**
+   * Handles a round-trip measurement. A request from a publication gets a reply. A reply is passed to the image of its
+   * session.
+   */
   onRttMeasurement(datagram: ReceivedDatagram): void {
     const { buffer, offset } = datagram;
     const interest = this.#interests.get(buffer.getInt32(offset + RTT_MEASUREMENT_STREAM_ID_OFFSET));

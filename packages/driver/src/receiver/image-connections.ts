@@ -25,7 +25,10 @@ export interface TransportSlots {
 export class ImageConnection {
   /** Destination of status messages and NAKs. */
   controlAddress: SocketAddress;
-  /** A candidate for the sender's new address: it sends this stream while nothing arrives from the control address. */
+  /**
+   * A candidate for the sender's new address: frames of this stream arrive from there, while nothing arrives from the
+   * control address.
+   */
   nextAddress: SocketAddress | undefined;
   /** When `nextAddress` was set. */
   nextAddressNs: number;
@@ -54,8 +57,8 @@ export class ImageConnection {
    * Detects that the sender has a new address. Called for a heartbeat, a SETUP or data within the window.
    *
    * If such frames come from another address for some time, and nothing comes from the control address, then the sender
-   * has moved, or a router in between has changed its address. Feedback then goes to the new address. While the sender
-   * keeps sending from its old address, no other host can take over the stream.
+   * has moved, or a router in between has changed the sender's address. Feedback then goes to the new address. While
+   * the sender keeps sending from its old address, no other host can take over the stream.
    *
    * @cold
    */

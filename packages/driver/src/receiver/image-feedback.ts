@@ -27,13 +27,16 @@ const PAST_DEADLINE_NS = -1;
 /** The interval between probes: round-trip measurements that verify that the sender's address is not forged. */
 const PROBE_INTERVAL_NS = 200_000_000;
 /**
- * While status messages do not change, their interval doubles. Its upper limit is this time multiplied by the driver's
- * image count. See docs/internals/transport.md#loss-and-flow-control.
+ * While status messages do not change, the interval between them keeps doubling. The interval's upper limit is this
+ * time multiplied by the driver's image count. See docs/internals/transport.md#loss-and-flow-control.
  */
 const SM_INTERVAL_PER_STREAM_NS = 2_000_000;
 const MAX_SM_INTERVAL_NS = 1_000_000_000;
 const SMS_PER_LIVENESS_TIMEOUT = 10;
-/** The maximum number of doublings of the status message interval, which limits it to 8 times the configured value. */
+/**
+ * The maximum number of doublings of the status message interval, which limits the interval to 8 times the configured
+ * value.
+ */
 const MAX_BACKOFF_DOUBLINGS = 3;
 
 /** @source aeron-driver/PublicationImage (what it sends) */
@@ -59,10 +62,13 @@ export class ImageFeedback {
   #nextProbeNs = PAST_DEADLINE_NS;
   /**
    * The timestamp in the last request for a round-trip measurement. Only a recipient of that request knows the exact
-   * value, so a reply that echoes it proves that this driver's frames reach the sender's address.
+   * value, so a reply that echoes the value proves that this driver's frames reach the sender's address.
    */
   #probeTimestampNs = Number.NaN;
-  /** The timestamp in the previous request. It is accepted too, because a round trip can exceed the probe interval. */
+  /**
+   * The timestamp in the previous request. A reply with this timestamp is accepted too, because a round trip can exceed
+   * the probe interval.
+   */
   #earlierProbeTimestampNs = Number.NaN;
   #isSmEnabled: boolean;
   #rejectionReason: string | undefined;
@@ -323,7 +329,10 @@ export class ImageFeedback {
     return 1;
   }
 
-  /** Sends a frame if the reply credit allows it. @returns whether the frame was sent. */
+  /**
+   * Sends a frame unless that would exceed the limit on feedback to an unverified address. @returns whether the frame
+   * was sent.
+   */
   #send(frame: Frame, counter: AtomicCounter | undefined, isNak = false): boolean {
     const { endpoint, connections, receiver } = this.#dependencies;
     if (this.credit.take(frame.frameLength, isNak)) {
@@ -358,10 +367,11 @@ export class ImageFeedback {
 
 // An attacker can send a SETUP with a forged source address. An image therefore limits its feedback to an address until
 // that address has proved that it receives this driver's frames, as QUIC does. The proof is a handshake, or the reply
-// to a round-trip measurement. Runs in the receiver.
+// to a round-trip measurement. Until then, the image has a credit: the number of bytes that it may still send to the
+// address. Runs in the receiver.
 
 const { perPeer: FEEDBACK_RATIO } = LIMITS.FEEDBACK;
-/** NAKs may use only a part of the credit, so that some remains for status messages. */
+/** NAKs may use only a part of the bytes allowed for an unverified address, so that some remain for status messages. */
 const NAK_RATIO = FEEDBACK_RATIO - 1;
 
 class ReplyCredit {
@@ -370,7 +380,10 @@ class ReplyCredit {
   hasResponded = false;
   #sentLength = 0;
 
-  /** Charges a frame of this length to the credit, if the credit allows it. @returns whether the frame may be sent. */
+  /**
+   * Deducts a frame's length from the bytes that may still be sent to the address, if enough bytes are left.
+   * @returns whether the frame may be sent.
+   */
   take(length: number, isNak: boolean): boolean {
     if (this.hasResponded) {
       return true;

@@ -22,7 +22,7 @@ import { MissingRanges } from './missing-ranges.ts';
 import type { ReceivedDatagram } from './received-datagram.ts';
 
 export class ImageWriter {
-  /** The position of the last status message. Nothing is written below it. */
+  /** The position of the last status message. Nothing is written below this position. */
   readonly floor = new Int64Cell();
   readonly #log: MappedLog;
   readonly #termLength: number;
@@ -56,7 +56,10 @@ export class ImageWriter {
     }
   }
 
-  /** Fills a gap of an unreliable stream with padding. @returns false if part of it has arrived in the meantime. */
+  /**
+   * Fills a gap of an unreliable stream with padding. @returns false if part of the missing data has arrived in the
+   * meantime.
+   */
   tryPad(termId: number, termOffset: number, length: number): boolean {
     const { terms, metadata } = this.#log;
     const term = terms[indexByTerm(this.#initialTermId, termId)];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Records which parts of an image have not been written yet, so that each byte is written at most once. The term does
- * not reveal this: a payload may contain zeros, and padding consists of them. See
+ * not reveal this: a payload may contain zeros, and padding consists of zeros. See
  * docs/internals/transport.md#immutable-frames. Runs in the receiver.
  *
  *     ████████░░░░░██████░░░████░░░░░░░░░░░░▶ position
@@ -12,8 +12,9 @@
 import type { Int64Cell } from '@aeron/core/internal';
 
 /**
- * Bounds the memory and the time that one image can cost. At the limit, a packet that would add a gap is dropped and
- * requested again later. A retransmission starts at the start of a gap, so it always fits.
+ * The maximum number of gaps. It bounds the memory and the time that one image can cost. At the limit, a packet that
+ * would add a gap is dropped and requested again later. A retransmission starts at the start of a gap, so it never adds
+ * a gap.
  */
 export const MAX_GAP_COUNT = 4096;
 const INITIAL_GAP_COUNT = 8;
@@ -40,7 +41,7 @@ export class MissingRanges {
     return true;
   }
 
-  /** Marks a range as written if all of it is missing. @returns whether the caller may write it. */
+  /** Marks a range as written if all of it is missing. @returns whether the caller may write the range. */
   tryFill(position: Int64Cell, length: number): boolean {
     const start = position.value;
     const end = start + length;

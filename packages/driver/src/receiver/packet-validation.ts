@@ -33,8 +33,8 @@ export const HEARTBEAT_PACKET = 0;
 
 /**
  * Validates a data packet and returns its length in the term. If a later frame has a different session, stream or term
- * id than the first, those ids are overwritten. Rejecting it would stall the stream, because Java's `offerBlock` checks
- * only the first frame.
+ * id than the first, those ids are overwritten. Rejecting the packet would stall the stream, because Java's
+ * `offerBlock` checks only the first frame.
  *
  * @param length of the datagram at `offset`: a multiple of 32 and not 0, as `isFrameValid` has checked.
  * @returns number of term bytes that the packet covers (more than the datagram if it contains padding),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps network paths open, so that senders can reach the subscriptions that have a `path-id`. To do so, it
+ * Keeps network paths open, so that senders can reach the subscriptions that have a `path-id`. To do so, the receiver
  * periodically sends a probe to each target of those subscriptions. The sender's half is sender/reply-paths.ts. Runs in
  * the receiver. See ADR 276.
  */
@@ -85,7 +85,7 @@ export class PathKeepalive {
 
   /**
    * Sends a probe and starts a name lookup, if they are due. The name is looked up periodically, because probes get no
-   * response, so nothing else reveals that its address has changed.
+   * response, so nothing else reveals that the target's address has changed.
    */
   #probeIfDue(target: Target, endpoint: ReceiveChannelEndpoint, nowNs: number): void {
     const { name, address, endpoints } = target;

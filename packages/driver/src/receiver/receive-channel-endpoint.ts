@@ -41,11 +41,13 @@ import { ReceivedDatagram } from './received-datagram.ts';
 import { type ReceiverDependencies, ReceiverStage } from './receiver-dependencies.ts';
 
 /**
- * The minimum read budget per socket and duty cycle, in bytes. With a larger receive buffer, the budget is its size.
+ * The minimum read budget per socket and duty cycle, in bytes. If the receive buffer is larger, the budget is the
+ * buffer's size.
  */
 const MIN_LENGTH_PER_POLL = 128 * 1024;
 /**
- * The cost of a rejected stream in the new-stream quota. It is high because each resent SETUP involves the conductor.
+ * How much a rejected stream counts against a peer's quota of new streams. The cost is high because each resent SETUP
+ * involves the conductor.
  */
 const REJECTED_STREAM_COST = 8;
 
@@ -108,7 +110,8 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       // Halve the buffer length, because Linux reports twice the length that was set.
       const maxLength = Math.max(MIN_LENGTH_PER_POLL, (transport?.socket.receiveBufferLength ?? 0) >> 1);
       // A poll that reaches its limit means that more datagrams are waiting. Keep reading, because the receive buffer
-      // might overflow before the next pass. The datagrams are counted too, because empty ones add no length.
+      // might overflow before the next pass. The loop limits the number of datagrams as well as the bytes, because
+      // empty datagrams add no bytes.
       for (let count = 0; isFull && length < maxLength && count * FRAME_ALIGNMENT < maxLength; count += limit) {
         const countBefore = this.#datagramCount;
         length += (transport as ReceiveTransport).socket.poll(this.#onDatagram, i, limit, this.#onBatch);
@@ -344,7 +347,10 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     return socket.send(buffer.bytes, offset, frameLength, target);
   }
 
-  /** Handles one datagram. It never throws, because after an exception the socket would redeliver the datagram. */
+  /**
+   * Handles one datagram. This handler never throws, because after an exception the socket would redeliver the
+   * datagram.
+   */
   readonly #onDatagram: DatagramHandler = (bytes, offset, length, sourceAddress, sourcePort, transportIndex) => {
     const datagram = this.#datagram;
     this.#datagramCount = (this.#datagramCount + 1) | 0;

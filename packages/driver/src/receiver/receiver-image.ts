@@ -64,7 +64,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   /** Version of the conductor's state that was processed last. */
   #conductorChange: number;
   #lastPacketTimeNs = 0;
-  /** Whether data has arrived in this pass. Subscribers are woken once for all packets of a pass. */
+  /** Whether data has arrived in this duty cycle. Subscribers are woken once for all packets of a duty cycle. */
   #hasNewData = false;
   /** Bytes received since the conductor was last woken. */
   #unreportedLength = 0;
@@ -211,7 +211,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
         this.#timestamp?.writeTo(buffer, offset, length);
         this.#dependencies.writer.insert(datagram, termCount, termOffset, termBytes);
       } else {
-        // Drop the packet. It becomes a gap, which is requested again once the memory reservation has been extended.
+        // Drop the packet. The packet's range becomes a gap, which is requested again once the memory reservation has
+        // been extended.
         counters.flowControlOverRuns.incrementRelease();
         this.#isReportDue = true;
       }
@@ -276,7 +277,10 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.feedback.updateActiveTransportCount(this.endpoint.now);
   }
 
-  /** Stops the image from accepting packets, and tells the sender not to wait for it, even if the image has a gap. */
+  /**
+   * Stops the image from accepting packets, and tells the sender not to wait for this receiver, even if the image has a
+   * gap.
+   */
   deactivate(): void {
     const { state } = this.#dependencies;
     if (!this.#isDeactivated) {
@@ -287,8 +291,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /**
-   * Releases pages that no packet has reached yet to the file system. Only the receiver can do that safely, because it
-   * is the agent that writes to these pages.
+   * Releases pages to the file system, provided that no packet has reached them yet. Only the receiver can do that
+   * safely, because it is the agent that writes to these pages.
    *
    * @cold
    */
@@ -343,7 +347,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       credit.receivedLength += length;
       this.#state.receivedLength = credit.receivedLength;
     } else {
-      // Lift the feedback limit, because the sender has already sent more bytes than this receiver will ever send back.
+      // Lift the limit on feedback to an unverified address, because the sender has already sent more bytes than this
+      // receiver will ever send back.
       credit.hasResponded = true;
     }
   }
@@ -379,9 +384,9 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
 
   /**
    * Handles a heartbeat whose position lies beyond the window because of padding. A sender may send the padding at the
-   * end of a term as soon as its header fits the window, so even a correct sender can end up beyond a window of half a
-   * term. Its heartbeats must still keep the image alive and reveal lost data, as long as the sender can resend that
-   * data.
+   * end of a term as soon as the padding's header fits the window, so even a correct sender can end up beyond a window
+   * of half a term. That sender's heartbeats must still keep the image alive and reveal lost data, as long as the
+   * sender can resend that data.
    *
    * @cold
    */

@@ -55,7 +55,7 @@ export class ReceiverImages {
     return this.#images.find((image) => image.correlationId === correlationId);
   }
 
-  /** Ends the cool-down of a session. Removes its old image first, if it is still there. */
+  /** Ends the cool-down of a session. First removes the session's old image, if that still exists. */
   removeCoolDown(
     { endpointId, streamId, sessionId }: RemoveCoolDown,
     endpoint: ReceiveChannelEndpoint | undefined,

@@ -41,8 +41,8 @@ export const SESSION_ACTIONS: Readonly<
 
 /** The allowed transitions. Any session can also be removed. */
 export const SESSION_TRANSITIONS: Readonly<Record<SessionStateOrUnknown, readonly SessionState[]>> = {
-  // UNKNOWN can become ACTIVE, because the conductor may finish an image after its session was removed. That happens if
-  // a subscription was closed and added again in the meantime.
+  // UNKNOWN can become ACTIVE, because the conductor may finish an image after the image's session was removed. That
+  // happens if a subscription was closed and added again in the meantime.
   UNKNOWN: ['PENDING_SETUP_FRAME', 'INIT_IN_PROGRESS', 'NO_INTEREST', 'ACTIVE'],
   PENDING_SETUP_FRAME: ['INIT_IN_PROGRESS', 'ACTIVE'],
   INIT_IN_PROGRESS: ['ACTIVE'],
@@ -61,7 +61,7 @@ export interface DispatchedImage<Datagram> {
   insertPacket(datagram: Datagram, isWhole?: boolean): void;
   /** Whether these datagrams may be passed to `insertPacket` as one packet. */
   canInsertAsOnePacket(datagram: Datagram): boolean;
-  /** Called for each SETUP. Its transport may be new to the image, and the sender may have moved. */
+  /** Called for each SETUP. The SETUP's transport may be new to the image, and the sender may have moved. */
   onSetup(datagram: Datagram, setup: SetupFlyweight): void;
   onRttMeasurement(datagram: Datagram): void;
   /** Tells the sender what was received. */

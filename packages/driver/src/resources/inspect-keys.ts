@@ -12,14 +12,15 @@ import { TransportSecurity } from '../security/transport-security.ts';
 import { type KeySettings, keyPaths, mapCounters } from './driver-security.ts';
 
 /**
- * How long `keyAt` tries a handshake. It is long enough for the other driver to report a wrong key in its error log.
+ * How long `keyAt` tries a handshake. The time is long enough for the other driver to report a wrong key in its error
+ * log.
  */
 const PROBE_MS = 2500;
 
 /** What the key file and the peers file of a driver contain. */
 export interface KeyInspection {
   readonly fingerprint: string;
-  /** The cluster that the key file names, or ''. The counts cover only its keys. */
+  /** The cluster that the key file names, or ''. The counts cover only the keys of that cluster. */
   readonly cluster: string;
   /** The role that the peers file gives to the driver's own key. Undefined if the file does not list that key. */
   readonly role: KeyRole | undefined;

@@ -53,7 +53,7 @@ export class LogFileStore {
 
   /**
    * Creates a zeroed file with three terms and the metadata. It yields between steps, because the thread may also carry
-   * streams. If it fails or is abandoned, it leaves no file.
+   * streams. If the creation fails or is abandoned, no file is left.
    *
    * @param isSparse if false, the file's disk space is reserved now.
    * @throws AeronError STORAGE_SPACE, FILE_ACCESS.
@@ -96,7 +96,7 @@ export class LogFileStore {
     try {
       this.#files.deleteFile(logFilePath(this.#settings.aeronDirectoryName, log));
     } catch {
-      // The file is gone already, or else the next driver deletes it.
+      // Ignore the error. Either the file is gone already, or the next driver deletes it.
     }
   }
 

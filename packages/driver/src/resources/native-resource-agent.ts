@@ -51,7 +51,7 @@ interface Resolution {
 export class NativeResourceAgent implements Agent {
   readonly roleName: string;
   readonly schedule: Schedule;
-  /** The agent's job. It is woken by commands, and also by the socket of a name resolver. */
+  /** The agent's job. The job is woken by commands, and also by the socket of a name resolver. */
   readonly job: Job;
   readonly #dependencies: NativeResourceDependencies;
   readonly #freeLimit: number;
@@ -184,7 +184,10 @@ export class NativeResourceAgent implements Agent {
     return countBefore - this.#resolutions.length;
   }
 
-  /** Advances a resolution, and sends the response if it has finished. @returns whether it has finished. */
+  /**
+   * Advances a resolution, and sends the response if the resolution has finished. @returns whether the resolution has
+   * finished.
+   */
   #step({ requestId, resolution }: Resolution): boolean {
     try {
       const result = resolution.step();

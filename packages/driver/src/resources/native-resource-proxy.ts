@@ -27,7 +27,7 @@ export interface NativeRequest<Result> {
    * @throws ControlProtocolError if the request has failed.
    */
   poll(): Result | undefined;
-  /** Cancels the request. If the agent still creates a log for it, that log is deleted. */
+  /** Cancels the request. If the agent still creates a log for this request, that log is deleted. */
   cancel(): void;
 }
 

@@ -74,8 +74,8 @@ export function checkSendTimestampOffset(channel: UdpChannel, existing: UdpChann
 type SpiesOption = Pick<PublicationParams, 'spiesSimulateConnection'>;
 
 /**
- * Checks that a client which shares a publication specifies the same `ssc` (spies simulate connection). The values are
- * compared even if the URI does not contain `ssc`.
+ * A client that shares a publication must specify the same `ssc` (spies simulate connection) as that publication. The
+ * values are compared even if the URI does not contain `ssc`.
  *
  * @throws AeronError AERON.
  * @source aeron-driver/PublicationParams (validateSpiesSimulateConnection)
@@ -147,7 +147,7 @@ export function responseImage<Image extends { readonly isResponseRequested: bool
 
 /**
  * Returns the parameters with which a publication is created. A prototype (`response-correlation-id=prototype`) gets
- * the smallest log, because it only keeps the endpoint of a response channel open, and never contains data.
+ * the smallest log, because a prototype only keeps the endpoint of a response channel open, and never contains data.
  */
 export function newPublicationParams(params: PublicationParams): PublicationParams {
   const isPrototype = params.isResponse && params.responseCorrelationId === PROTOTYPE_RESPONSE_CORRELATION_ID;

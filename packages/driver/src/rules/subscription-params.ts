@@ -15,7 +15,8 @@ import {
 } from './untethered-timeouts.ts';
 
 /**
- * Whether the receiver is one of a group whose members may all lose the same data. `infer` derives it from the channel.
+ * Whether the receiver is one of a group whose members may all lose the same data. `infer` derives the answer from the
+ * channel.
  */
 export type GroupConsideration = DriverConfig['receiverGroupConsideration'];
 

@@ -6,8 +6,8 @@
 import { AeronError, type MessageText, plainText, withFields } from '@aeron/core/internal';
 
 /**
- * The minimum time before a message is logged again. It is shorter than the time for which aeron-view shows an error,
- * so a persistent problem stays visible.
+ * The minimum time before a message is logged again. This time is shorter than the time for which aeron-view shows an
+ * error, so a persistent problem stays visible.
  */
 const REPEAT_INTERVAL_MS = 20_000;
 const MIN_LOG_INTERVAL_MS = 1000;
@@ -88,8 +88,8 @@ export class DropReporter {
 
   /**
    * Records a handshake initiation, to detect a peer that does not know this driver's key. A peer tries all keys that
-   * it trusts, so initiations for other keys are normal. They are a problem only if they continue, and none of them is
-   * for this driver's key.
+   * it trusts, so initiations for other keys are normal. Such initiations are a problem only if they continue, and none
+   * of them is for this driver's key.
    */
   recordInitiation(address: string, port: number, isForOwnKey: boolean, nowMs: number): void {
     const name = `${address} ${port}`;

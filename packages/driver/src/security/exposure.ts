@@ -36,9 +36,9 @@ export class ExposureGuard {
   }
 
   /**
-   * Warns if a socket listens on a public address without security keys. It warns only once, because a cluster opens
-   * such sockets again at each election. There is no warning for `security=off`, whose user knows the risk, or for
-   * multicast, which can't use keys.
+   * Warns if a socket listens on a public address without security keys. The warning is logged only once, because a
+   * cluster opens such sockets again at each election. There is no warning for `security=off`, whose user knows the
+   * risk, or for multicast, which can't use keys.
    *
    * @param subject `name=value` of the channel or setting.
    */

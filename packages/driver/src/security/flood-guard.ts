@@ -34,8 +34,8 @@ import {
 } from './wire.ts';
 
 /**
- * A token bucket holds at least this many milliseconds' worth of tokens. An idle agent can sleep this long, and then
- * needs tokens for all the datagrams that have queued up.
+ * A token bucket holds at least this many milliseconds' worth of tokens. The reason is that an idle agent can sleep
+ * this long, and then needs tokens for all the datagrams that have queued up.
  */
 const BURST_MS = 20;
 const WINDOW_MS = 100;
@@ -140,7 +140,8 @@ export class FloodGuard {
   }
 
   /**
-   * Whether an initiation may be checked. Each source has its own quota, so one source can't use up its class's budget.
+   * Whether an initiation may be checked. Each source has its own quota, so one source can't use up the budget of its
+   * `RateLimitClass`.
    */
   mayCheck(limitClass: RateLimitClass, address: string, port: number, nowMs: number): boolean {
     if (this.#windowIndex !== Math.floor(nowMs / WINDOW_MS)) {
@@ -172,8 +173,8 @@ export class FloodGuard {
   }
 
   /**
-   * Charges extra tokens for a failed handshake. Call it if an initiation was read, but did not come from a trusted
-   * peer.
+   * Charges extra tokens for a failed handshake. Call this method if an initiation was read, but did not come from a
+   * trusted peer.
    */
   onFailedHandshake(): void {
     this.#cookieless.charge(FAILED_HANDSHAKE_COST - 1);
@@ -210,7 +211,7 @@ export class FloodGuard {
 
   /**
    * Builds the reply that carries a cookie. The reply is shorter than the initiation. A salt gives each reply its own
-   * key, which replaces WireGuard's long random nonce.
+   * key. That takes the place of WireGuard's long random nonce.
    */
   cookieReply(ownKey: PeerKey, initiation: Uint8Array, address: string, port: number, nowMs: number): Uint8Array {
     const crypto = this.#crypto;

@@ -43,8 +43,8 @@ import {
 /** Once a peer's key is known, only every n-th handshake attempt also tries the other trusted keys. */
 const FULL_ATTEMPT_INTERVAL = 3;
 /**
- * The maximum number of responses and cookies examined for one initiation. It bounds the work that forged replies can
- * cause.
+ * The maximum number of responses and cookies examined for one initiation. The limit bounds the work that forged
+ * replies can cause.
  */
 const REPLIES_MAX = 8;
 
@@ -91,8 +91,8 @@ export class HandshakeInitiator {
     }
     for (let i = 0; i < INITIATIONS_PER_TICK; i++, isFirst = false) {
       const peer = link.candidates.at(-1);
-      // Limit the rate of guesses at client keys. There can be thousands of clients, and trying their keys must not
-      // delay the members.
+      // Limit the rate at which the initiator tries client keys for an address with an unknown key. There can be
+      // thousands of clients, and trying their keys must not delay the members.
       if (peer === undefined || (peer.role === 'client' && !isFirst && !guesses.take(nowMs))) {
         break;
       }

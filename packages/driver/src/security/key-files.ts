@@ -151,7 +151,7 @@ export class KeyFileWatch {
   }
 
   /**
-   * Reads the private key. It rejects a key for another cluster, which would move this driver's clients to that
+   * Reads the private key. A key for another cluster is rejected, because it would move this driver's clients to that
    * cluster.
    */
   #readPrivateKey(): string {

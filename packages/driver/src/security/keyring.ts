@@ -45,7 +45,7 @@ export class PeerKey {
   name = '';
   role: KeyRole = 'client';
   identity: Identity = 'client:';
-  /** Empty if the key is valid at all hosts. */
+  /** The hosts at which the key is valid. Empty if the key is valid at all hosts. */
   hosts: readonly string[] = [];
   isRevoked = false;
   sessionCount = 0;
@@ -190,7 +190,7 @@ export class Keyring {
     }
     if (sendsForClients && (audience === 'members' || audience === 'replicas')) {
       // A channel for members or replicas rejects a socket that sends on behalf of clients. Otherwise a client could
-      // name that channel for its replies, and so make a member write into it.
+      // name that channel for its replies, and so make a member write into that channel.
       return 'the peer publishes with security=clients. A member needs security=replies to receive from it';
     }
     return hosts.every((host) => this.#isValidAt(peer, host))
@@ -200,10 +200,10 @@ export class Keyring {
 
   /**
    * Whether a key may be used from a host. A key that lists addresses is valid only at those addresses. At a listed
-   * address, only the keys that list it are valid. This also applies to the driver's own key.
+   * address, only the keys that list that address are valid. This also applies to the driver's own key.
    *
-   * If the peers file has no line for the driver's own key, that key is valid only on this machine. So revoking it
-   * locks out copies of it on other machines.
+   * If the peers file has no line for the driver's own key, that key is valid only on this machine. So removing the
+   * key's line locks out copies of the key on other machines.
    */
   #isValidAt(peer: PeerKey, host: string): boolean {
     if (peer === this.#unlisted && !this.#isLocalHost(host)) {
@@ -218,8 +218,8 @@ export class Keyring {
 // the highest timestamps is kept, and any timestamp below the window counts as too old.
 //
 // An initiation that is too old is either a replay, or its sender's clock was set back. Only a completed handshake can
-// tell which. So such an initiation occasionally gets a response, and the first data of the resulting session restarts
-// the window.
+// tell which. So such an initiation occasionally gets a response, and the first data of the resulting session moves the
+// window back to that timestamp.
 
 export const TIMESTAMPS_KEPT = 512;
 
@@ -252,7 +252,8 @@ export class TimestampWindow {
   }
 
   /**
-   * Restarts the window at a too-old timestamp, once the first data has proved that the initiation was not a replay.
+   * Moves the window back to a timestamp that was too old, once the first data has proved that the initiation was not a
+   * replay.
    */
   confirm(timestamp: number): void {
     if (timestamp <= this.#floor) {

@@ -25,13 +25,16 @@ export const REKEY_AFTER_DATAGRAMS = 2 ** 24;
 export const REJECT_AFTER_DATAGRAMS = 2 ** 30 - 1;
 
 /**
- * A link responds to received data within this time. If it has nothing else to send, it sends an empty datagram.
+ * A link responds to received data within this time. A link with nothing else to send sends an empty datagram.
  * WireGuard calls this limit Keepalive-Timeout.
  */
 export const KEEPALIVE_MS = 250;
 /** After this time without a response, the peer has probably lost the session, so a new handshake starts. */
 export const RESPONSE_TIMEOUT_MS = 1000;
-/** A link is idle, and stops attempting handshakes, this long after the driver last sent or received on it. */
+/**
+ * A link becomes idle if the driver has neither sent nor received on it for this long. An idle link attempts no
+ * handshakes.
+ */
 export const LINK_IDLE_TIMEOUT_MS = 3000;
 /** The handshake retry backoff starts at `RETRY_MIN_MS`, and doubles up to `RETRY_MAX_MS` [Rekey-Timeout]. */
 export const RETRY_MIN_MS = 50;
@@ -63,7 +66,10 @@ export const KEY_FILE_CHECK_MS = 1000;
 /** The maximum number of datagrams that may wait for a link's first session. Aeron resends any that are dropped. */
 export const MAX_STAGED_DATAGRAMS = 8;
 export const SESSIONS_PER_LINK = 3;
-/** The maximum number of sessions per key in each agent. It bounds the memory that the holder of a key can use up. */
+/**
+ * The maximum number of sessions per key in each agent. The limit bounds the memory that the holder of a key can use
+ * up.
+ */
 export const SESSIONS_PER_KEY = 4096;
 /** The maximum number of initiations that one link sends in one tick. */
 export const INITIATIONS_PER_TICK = 4;
@@ -95,11 +101,14 @@ export const HANDSHAKE_BURST = 32;
  */
 export const CHECK_RATE = 10_000;
 export const COOKIE_REPLY_RATE = 2000;
-/** The part of `CHECK_RATE` that one address and UDP port may use. It is enough for the key guesses of one socket. */
+/**
+ * The part of `CHECK_RATE` that one address and UDP port may use. That is enough for one socket that tries several keys
+ * to find the right one.
+ */
 export const SOURCE_CHECK_RATE = KEY_GUESS_RATE;
 /**
  * The part of `COOKIE_REPLY_RATE` that one address and UDP port may use. More cookies would not help that source,
- * because it can present only `ADDRESS_RATE` of them.
+ * because only `ADDRESS_RATE` handshakes with a cookie are accepted from one address.
  */
 export const SOURCE_COOKIE_REPLY_RATE = 2 * ADDRESS_RATE;
 /** A failed handshake costs this many tokens of `COOKIELESS_RATE`, so that an attacker soon has to present cookies. */

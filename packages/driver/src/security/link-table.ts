@@ -68,7 +68,10 @@ export class LinkTable {
     return session;
   }
 
-  /** Makes a session its link's sending session. Call it when the peer has proved that it has the session's keys. */
+  /**
+   * Makes a link send with this session from now on. Call this method when the peer has proved that it has the
+   * session's keys.
+   */
   establish(session: SecureSession): Link {
     const { dependencies } = this;
     const { renews, address, peer, isInitiator, timestamp } = session.info;
@@ -165,8 +168,8 @@ export class LinkTable {
     }
     for (const session of this.sessions.values()) {
       const { link, info } = session;
-      // Notify the peer even if the session has no link. No data has arrived on such a session yet, but its initiator
-      // may already be using it.
+      // Notify the peer even if the session has no link. No data has arrived on such a session yet, but the initiator
+      // may already be using the session.
       if (link === undefined || link.current === session) {
         session.encryptClose(encrypted);
         this.send(encrypted, SECURITY_OVERHEAD, (link ?? info).address);
@@ -176,7 +179,7 @@ export class LinkTable {
     this.links.clear();
   }
 
-  /** Sends a datagram of the security layer. If it is lost, a timer causes it to be sent again. */
+  /** Sends a datagram of the security layer. If the datagram is lost, a timer triggers a resend. */
   send(bytes: Uint8Array, length: number, target: SocketAddress, mayFail = false): void {
     try {
       // Try twice, because an ICMP "port unreachable" makes the next send on a connected socket fail.

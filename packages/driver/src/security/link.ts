@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A socket's state for one remote socket: the link, and its sessions. The rules for when it needs a handshake are here,
- * too.
+ * A socket's state for one remote socket: the link, and its sessions. The rules for when a link needs a handshake are
+ * here, too.
  *
  * @hot
  */
@@ -69,7 +69,7 @@ export class Link {
 
   /**
    * Where initiations are sent. An outbound link uses its original address, so that a forged change of address can't
-   * also misdirect the handshakes that would repair it.
+   * also misdirect the handshakes that would restore the correct address.
    */
   get handshakeAddress(): SocketAddress {
     return this.isOutbound ? this.name : this.address;
@@ -138,8 +138,8 @@ export class SecureSession {
   readonly window = new ReplayWindow();
   readonly decryptor: Aead;
   /**
-   * The session's link. At a responder it is undefined until the first data arrives, because only that data proves that
-   * the initiation was not a replay.
+   * The session's link. At a responder this field is undefined until the first data arrives, because only that data
+   * proves that the initiation was not a replay.
    */
   link: Link | undefined = undefined;
   /**

@@ -92,8 +92,8 @@ export class HandshakeResponder {
   }
 
   /**
-   * If the initiation is a duplicate, sends the response again, since it may have been lost.
-   * @returns whether it was a duplicate.
+   * If the initiation is a duplicate, sends the response again, since the response may have been lost.
+   * @returns whether the initiation was a duplicate.
    */
   #resendIfDuplicate(datagram: Uint8Array, address: string, port: number): boolean {
     const sent = this.#sent.get(getInt32(datagram, 0));
@@ -199,9 +199,9 @@ export class HandshakeResponder {
   }
 
   /**
-   * Returns the link whose session an initiation renews, if any. A session's index is not secret, so naming it is not
-   * enough. The initiation must also come from the same key as that session, or from the link's address. The second
-   * case allows a peer to change its key.
+   * Returns the link whose session an initiation renews, if any. A session's index is not secret, so an initiation that
+   * names the index proves nothing. The initiation must also come from the same key as that session, or from the link's
+   * address. The second case allows a peer to change its key.
    */
   #renewedLink({ previousIndex }: InitiationPayload, { peer, address }: Origin): Link | undefined {
     const previous = this.#table.sessions.get(previousIndex);
@@ -211,9 +211,9 @@ export class HandshakeResponder {
   }
 
   /**
-   * Whether to accept a client that addressed another port or host, because it may have come through a published
-   * container port. A relay attack looks the same, so this requires keys that are bound to a named cluster. See
-   * ADR 276.
+   * Whether to accept a client's initiation that was addressed to another port or host. Such an initiation may have
+   * come through a published container port. A relay attack looks the same, so it is accepted only with keys that are
+   * bound to a named cluster. See ADR 276.
    */
   #isPublished(own: OwnKey, { role }: Origin['peer']): boolean {
     const { isPublishedToClients } = this.#table.dependencies;

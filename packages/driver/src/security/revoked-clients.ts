@@ -17,7 +17,8 @@ export class RevokedClients {
   }
 
   /**
-   * Whether the identity was revoked. Replacing a client's key with another key of the same name does not revoke it.
+   * Whether the identity was revoked. Replacing a client's key with another key of the same name does not revoke the
+   * identity.
    */
   has(identity: Identity): boolean {
     this.#read();

@@ -46,8 +46,8 @@ export interface SecurityDependencies {
 }
 
 /**
- * Returns the Noise prologue, through which the handshake authenticates the protocol version, the initiation's
- * header, and that both key files name the same cluster.
+ * Returns the Noise prologue. Through the prologue, the handshake authenticates the protocol version and the
+ * initiation's header, and verifies that both key files name the same cluster.
  */
 export function prologueOf(header: Uint8Array, cluster: string): Uint8Array {
   return concatBytes(encodeString('aeron-ts udp 1'), header, encodeString(cluster));

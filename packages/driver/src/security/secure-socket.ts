@@ -37,8 +37,9 @@ import {
 
 /**
  * How many undelivered datagrams, such as handshakes or forgeries, one poll may skip. They do not count against the
- * poll's limit, since each of them would otherwise displace a real datagram. Skipping one costs far less than the
- * rest of a pass. So with a low limit, a busy thread would fall behind a flood, and its receive buffer would overflow.
+ * poll's limit, since each of them would otherwise displace a real datagram. The value is high, because skipping a
+ * datagram costs far less than the rest of a duty cycle. With a low value, a busy thread would fall behind a flood, and
+ * its receive buffer would overflow.
  */
 const MAX_SKIPPED_PER_POLL = 2048;
 /**
@@ -58,7 +59,7 @@ export class SecureSocket implements DatagramSocket {
   readonly #table: LinkTable;
   readonly #initiator: HandshakeInitiator;
   readonly #responder: HandshakeResponder;
-  /** A cache of links by address object. It works because callers pass the same objects repeatedly. */
+  /** A cache of links by address object. The cache works because callers pass the same objects repeatedly. */
   readonly #linksByTarget = new WeakMap<SocketAddress, Link>();
   #handler: DatagramHandler | undefined = undefined;
   #arrivedCount = 0;
@@ -67,8 +68,8 @@ export class SecureSocket implements DatagramSocket {
   /** The costly datagrams of this poll. They include all delivered datagrams. */
   #costlyCount = 0;
   /**
-   * The number of datagrams skipped by the directly preceding polls that reached their limit. It counts towards
-   * `MAX_SKIPPED_PER_POLL`, because callers repeat such a poll immediately.
+   * A poll that reaches its limit is repeated immediately. This is the number of datagrams that such earlier polls
+   * skipped, which also counts towards `MAX_SKIPPED_PER_POLL`.
    */
   #skippedBefore = 0;
 

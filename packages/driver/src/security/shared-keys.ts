@@ -63,7 +63,9 @@ export class SharedKeys {
     return { privateKey, cluster, peers: parsePeers(lines.join('\n')).peers };
   }
 
-  /** Records which key was seen at a host, so that it is tried first there. A wrong hint only costs time. */
+  /**
+   * Records which key was seen at a host, so that this key is tried first for that host. A wrong hint only costs time.
+   */
   putHint(host: string, keyId: number): void {
     Atomics.store(this.#words, HINTS + slotOf(hashOf(host)), keyId);
   }
@@ -74,7 +76,8 @@ export class SharedKeys {
 
   /**
    * Records that a message is being logged.
-   * @returns whether no agent has logged it yet. Many other messages can evict it, and then it counts as new again.
+   * @returns whether no agent has logged the message yet. Other messages can evict the record, and then the message
+   * counts as new again.
    */
   markLogged(text: string): boolean {
     const hash = hashOf(text);

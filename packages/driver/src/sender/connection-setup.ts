@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Sets up the connections of one stream. It sends SETUP frames until a receiver has sent a status message, and whenever
- * a receiver requests one. While a receiver joins, it keeps the sender near the position of the SETUP. Runs in the
- * sender.
+ * a receiver requests one. While a receiver joins, the sender position is held near the position in the SETUP. Runs in
+ * the sender.
  *
  * @hot
  * @source aeron-driver/NetworkPublication
@@ -50,8 +50,8 @@ export class ConnectionSetup {
   /** Whether a receiver has ever sent a status message. */
   hasConnected = false;
   /**
-   * Whether a receiver's request for a SETUP is still pending. It stays pending until a SETUP is sent while a receiver
-   * is connected.
+   * Whether a receiver's request for a SETUP is still pending. The request stays pending until a SETUP is sent while a
+   * receiver is connected.
    */
   isRequested = false;
   /** No SETUP is sent until this time. */
@@ -76,12 +76,12 @@ export class ConnectionSetup {
   #unsolicitedPosition = 0;
   /**
    * Until this time, the sender position does not follow the spies. A receiver joins at the position in the SETUP. If
-   * the sender moved more than half a term beyond that position, it would reject the receiver's status messages, and
-   * the receiver would get no data.
+   * the sender moved more than half a term beyond that position, the sender would reject the receiver's status
+   * messages, and the receiver would get no data.
    */
   #joinDeadlineNs = Number.NEGATIVE_INFINITY;
   /**
-   * The position in a recent SETUP. The data from there on must be kept, even before the receiver's first status
+   * The position in a recent SETUP. The data from there on must be retained, even before the receiver's first status
    * message.
    */
   #setupPosition = 0;
@@ -116,8 +116,8 @@ export class ConnectionSetup {
   }
 
   /**
-   * Starts to send SETUP frames to a new destination. A stream whose spies simulate a connection skips this, because it
-   * must not be delayed for a receiver that may never come. A stream to an untrusted peer skips it too.
+   * Starts to send SETUP frames to a new destination. A stream whose spies simulate a connection skips this, because
+   * such a stream must not be delayed for a receiver that may never come. A stream to an untrusted peer skips this too.
    */
   onDestinationAdded(now: CycleTime): void {
     if (!this.#isForPeer && !this.#spec.spiesSimulateConnection) {
@@ -128,8 +128,8 @@ export class ConnectionSetup {
   }
 
   /**
-   * Sends a SETUP to new destinations until data flows. After that this is not needed, because a receiver that gets
-   * data of an unknown stream requests a SETUP. See docs/internals/consensus.md#leadership-transfer.
+   * Sends a SETUP to new destinations until data flows. Once data flows, this is not needed, because a receiver that
+   * gets data of an unknown stream requests a SETUP. See docs/internals/consensus.md#leadership-transfer.
    *
    * @cold
    */
@@ -146,9 +146,9 @@ export class ConnectionSetup {
   }
 
   /**
-   * Called when a receiver is about to join. The sender then stops following the spies for a short time. It does so at
-   * most once per connection timeout, so that a receiver that keeps requesting a SETUP but never joins can't stall the
-   * stream permanently.
+   * Called when a receiver is about to join. The sender then stops following the spies for a short time. That happens
+   * at most once per connection timeout, so that a receiver that keeps requesting a SETUP but never joins can't stall
+   * the stream permanently.
    */
   expectReceiver(now: CycleTime): void {
     if (!this.#receivers.hasReceivers && now.ns > this.#joinDeadlineNs + this.#connectionTimeoutNs) {
@@ -170,8 +170,8 @@ export class ConnectionSetup {
   }
 
   /**
-   * Whether to report the error frame of a receiver that rejected the SETUP. The receiver sends one for each SETUP, so
-   * at most one is reported per connection timeout.
+   * Whether to report the error frame of a receiver that rejected the SETUP. The receiver sends an error frame for each
+   * SETUP, so at most one error is reported per connection timeout.
    */
   takeRejection(now: CycleTime): boolean {
     const isDue = !this.hasConnected && now.ns >= this.#nextRejectionNs;
@@ -190,8 +190,8 @@ export class ConnectionSetup {
 
   /**
    * Whether the fastest spy determines the sender position. In that state, a SETUP would be out of date before its
-   * receiver had responded. So the sender sends heartbeats instead. They make a receiver request a SETUP, and the
-   * sender then waits for that receiver to join.
+   * receiver had responded. So the sender sends heartbeats instead. The heartbeats make a receiver request a SETUP, and
+   * the sender then waits for that receiver to join.
    */
   followsSpies(now: CycleTime): boolean {
     return (
@@ -203,8 +203,9 @@ export class ConnectionSetup {
   }
 
   /**
-   * Moves the sender position to the position of the fastest spy. It does not move while a receiver may still respond
-   * to the last SETUP and the spy is more than a quarter of a term beyond the position in that SETUP.
+   * Moves the sender position to the position of the fastest spy. There is one exception while a receiver may still
+   * respond to the last SETUP: the sender position does not follow a spy that is more than a quarter of a term beyond
+   * the position in that SETUP.
    */
   followSpies(now: CycleTime): void {
     const spyPosition = this.#state.maxSpyPosition;
@@ -217,8 +218,8 @@ export class ConnectionSetup {
   }
 
   /**
-   * Whether an unsolicited SETUP may be sent. While `followsSpies` is true, only the first is sent. It lets a receiver
-   * that is already listening get the stream from its start.
+   * Whether an unsolicited SETUP may be sent. While `followsSpies` is true, only the first such SETUP is sent. That
+   * SETUP lets a receiver that is already listening get the stream from its start.
    */
   #maySendUnsolicited(now: CycleTime): boolean {
     return this.#unsolicitedSetupNs === Number.NEGATIVE_INFINITY || !this.followsSpies(now);
@@ -257,7 +258,7 @@ export class ConnectionSetup {
 
   /**
    * Whether an unsolicited SETUP is due. For an address that a peer specified, the interval grows, because the address
-   * may belong to a third party, which must not get much more traffic than the peer has sent.
+   * may belong to a third party. That party must not get much more traffic than the peer has sent.
    */
   #tryAcquireUnsolicited(now: CycleTime): boolean {
     if (!this.#isForPeer) {

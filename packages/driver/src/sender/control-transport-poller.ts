@@ -238,7 +238,8 @@ export class ControlTransportPoller {
     if (publication.isReceiverLive(idLow, idHigh) || publication.takeRejection()) {
       const destinationId =
         endpoint.destinations?.destinationIdOf(idLow, idHigh, this.#sourceAddress, this.#sourcePort) ?? NO_DESTINATION;
-      // If the conductor's queue is full, keep the receiver. It repeats its error, which is then reported.
+      // If the conductor's queue is full, keep the receiver. The receiver repeats its error frame, and the error is
+      // reported then.
       if (this.#outbox.offer(this.#publicationError(publication, error, destinationId))) {
         publication.removeReceiver(idLow, idHigh);
       }

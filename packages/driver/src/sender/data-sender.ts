@@ -142,7 +142,10 @@ export class DataSender {
     return bytesSent;
   }
 
-  /** Counts the first pass after progress in which the window was too small to send. */
+  /**
+   * Counts a back-pressure event if the window is too small to send. A stall counts only once, until data is sent
+   * again.
+   */
   #countBackPressure(): void {
     this.#hasProgressed = false;
     this.#backPressureEvents.incrementRelease();

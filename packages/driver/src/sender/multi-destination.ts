@@ -4,11 +4,11 @@
  * sender.
  *
  * - A manual destination is added and removed by commands. The first status message from its address provides the id of
- *   its receiver. From then on the destination is identified by id and port. It never times out, but its name is
- *   resolved again if the receiver is inactive.
- * - A dynamic one is added by a valid status message, identified by receiver id and address, removed when the receiver
- *   is inactive. A receiver that has moved is a new destination. So no attacker can redirect the stream by sending from
- *   another address.
+ *   its receiver. From then on the destination is identified by id and port. Such a destination never times out, but
+ *   its name is resolved again if the receiver is inactive.
+ * - A dynamic destination is added by a valid status message, is identified by receiver id and address, and is removed
+ *   when the receiver is inactive. A receiver that has moved is a new destination. So no attacker can redirect the
+ *   stream by sending from another address.
  *
  * @hot
  * @source aeron-driver/MultiSndDestination

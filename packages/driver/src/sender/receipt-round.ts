@@ -21,13 +21,13 @@ import type { StreamOutput } from './stream-output.ts';
 const FIRST_PROBE_INTERVAL_NS = 500_000;
 const MAX_PROBE_INTERVAL_NS = 10_000_000;
 /**
- * If a receiver sends this many RTT replies and no NAK, it counts as having received the data. This many replies take
- * longer than a Java or C receiver needs to send a NAK and to repeat it.
+ * If a receiver sends this many RTT replies and no NAK, the receiver counts as having received the data. Exchanging
+ * this many replies takes longer than a Java or C receiver needs to send a NAK and to repeat it.
  */
 const NAK_FREE_REPLY_COUNT = 25;
 /**
- * If a receiver has ignored probes for this long before it announces end of stream, it counts as having timed out.
- * Otherwise it counts as having left voluntarily, so its missing data is not a delivery failure.
+ * If a receiver announces end of stream after ignoring probes for this long, it counts as timed out. A receiver that
+ * announces end of stream sooner has left voluntarily, so its missing data is not a delivery failure.
  */
 const RECEIVER_TIMEOUT_NS = 2e9;
 
@@ -58,7 +58,7 @@ export interface ReceiptRequestsOptions {
  * made before the round started.
  */
 export class ReceiptRequests {
-  /** The current round. Status messages, NAKs and RTT replies must be passed to it. */
+  /** The current round of probing. Status messages, NAKs and RTT replies must be passed to this object. */
   round: ReceiptRound | undefined;
   readonly #options: ReceiptRequestsOptions;
   readonly #receipts: Receipts;
@@ -72,7 +72,8 @@ export class ReceiptRequests {
   }
 
   /**
-   * Whether a publisher is waiting for a receipt. It is read in each run of the stream's job, so it must not allocate.
+   * Whether a publisher is waiting for a receipt. This getter is read in each run of the stream's job, so it must not
+   * allocate.
    */
   get isPending(): boolean {
     return this.round !== undefined || this.#receipts.requestCount !== this.#servedCount;
@@ -82,7 +83,7 @@ export class ReceiptRequests {
     return this.#receipts.isDeliveredAtClose;
   }
 
-  /** Starts or advances a round of probing. Call it while `isPending` is true. */
+  /** Starts or advances a round of probing. Call this method while `isPending` is true. */
   poll(now: CycleTime): void {
     const { log, state, position, output, liveness, heartbeats } = this.#options;
     if (this.round === undefined) {
@@ -152,8 +153,8 @@ class ReceiptRound {
   }
 
   /**
-   * Stops waiting for a receiver that has reached the position, or that announces end of stream. In the second case it
-   * has the whole stream, or does not want it any more.
+   * Stops waiting for a receiver that has reached the position, or that announces end of stream. In the second case the
+   * receiver has the whole stream, or does not want the stream any more.
    */
   onStatusMessage({ receiverIdLow, receiverIdHigh, position, windowLength, isEndOfStream }: ReceiverReport): void {
     const receiver = this.#find(receiverIdLow, receiverIdHigh);

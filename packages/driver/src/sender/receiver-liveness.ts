@@ -28,8 +28,8 @@ export class ReceiverLiveness {
   #lastReportNs = new Float64Array(INITIAL_CAPACITY);
   #positions = new Float64Array(INITIAL_CAPACITY);
   /**
-   * The lowest and highest last position of the receivers that timed out or did not fit into the table. Their data is
-   * kept, because such a receiver may return and send a NAK.
+   * The lowest and highest last position of the receivers that timed out or did not fit into the table. The data that
+   * they may need is retained, because such a receiver may return and send a NAK.
    */
   #lowestUntracked = Number.POSITIVE_INFINITY;
   #highestUntracked = Number.NEGATIVE_INFINITY;
@@ -76,8 +76,8 @@ export class ReceiverLiveness {
   /**
    * Lowers `position` to the lowest position that a receiver has reported.
    *
-   * @param resendStart the lowest position that can still be resent. Inactive receivers below it can't be repaired any
-   * more, and do not count.
+   * @param resendStart the lowest position that can still be resent. Inactive receivers below that position can't be
+   * repaired any more, and do not count.
    */
   clampToSlowest(position: Int64Cell, resendStart: Int64Cell): void {
     if (this.#highestUntracked < resendStart.value) {
@@ -186,8 +186,8 @@ export interface StreamReceiversOptions {
 export class StreamReceivers {
   readonly liveness = new ReceiverLiveness();
   /**
-   * Whether the stream has receivers, as last reported to the conductor. It is updated from `liveness` at each status
-   * message, and each time that the stream is found idle.
+   * Whether the stream has receivers, as last reported to the conductor. This flag is updated from `liveness` at each
+   * status message, and each time that the stream is found idle.
    */
   hasReceivers = false;
   readonly #isGroup: boolean;
@@ -220,8 +220,8 @@ export class StreamReceivers {
     if (!this.#isGroup) {
       this.liveness.evictInactive();
       if (this.#state.hasUnicastEos !== report.isEndOfStream) {
-        // This flag ends the publication's linger early. It is cleared if a new receiver connects, which needs the full
-        // linger.
+        // This flag ends the publication's linger early. The flag is cleared if a new receiver connects, because that
+        // receiver needs the full linger time.
         this.#state.hasUnicastEos = report.isEndOfStream;
       }
     }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The paths that receivers opened to this driver. A publication with a `path-id` sends from the socket at which that id
- * arrived, to the address from which the id came. So its datagrams pass every NAT and firewall that the receiver's
- * probes have passed. The receiver's half is receiver/path-keepalive.ts. Runs in the sender. See ADR 276.
+ * arrived, to the address from which the id came. So the publication's datagrams pass every NAT and firewall that the
+ * receiver's probes have passed. The receiver's half is receiver/path-keepalive.ts. Runs in the sender. See ADR 276.
  *
- * A source address can be forged. So a path is validated as in QUIC: its address gets little traffic until it has
- * echoed a random number. That challenge is an RTT measurement for stream 0 and session 0.
+ * A source address can be forged. So a path is validated as in QUIC: the path's address gets little traffic until the
+ * receiver there has echoed a random number. That challenge is an RTT measurement for stream 0 and session 0.
  *
  * @hot
  */
@@ -26,13 +26,13 @@ import { socketAddress } from '../security/link.ts';
 import { SecureSocket } from '../security/secure-socket.ts';
 
 /**
- * A path may switch to another route once its current route has been inactive for this long. By then, two probes have
- * failed to arrive.
+ * A route is the address of this driver to which the receiver sends its probes. A path may switch to another route once
+ * its current route has been inactive for this long. By then, two probes have failed to arrive.
  */
 const ROUTE_TIMEOUT_NS = 2.5 * PATH_PROBE_INTERVAL_NS;
 /**
- * The maximum number of unused paths to keep, since any host can open paths. A path that is evicted at this limit
- * returns with its next probe.
+ * The maximum number of unused paths to keep, since any host can open paths. A path that is evicted at this limit is
+ * created again when its next probe arrives.
  */
 export const MAX_UNUSED_PATHS = 16_384;
 /**
@@ -44,7 +44,10 @@ const SWEEP_COUNT = 2;
  * The anti-amplification limit: an unvalidated address gets at most this many bytes per byte of its status messages.
  */
 const AMPLIFICATION = 3;
-/** The maximum credit, in bytes, that an address can accumulate before it has responded. */
+/**
+ * The maximum credit of an address that has not responded yet. The credit is the number of bytes that may be sent to
+ * that address.
+ */
 const MAX_CREDIT_LENGTH = 4096;
 
 /** The path to one receiver. `User` is the endpoint whose publications send along it. */
@@ -58,8 +61,8 @@ export class ReplyPath<User> {
   /** The socket at which the receiver's probes arrive. Undefined until the receiver has made contact. */
   socket: DatagramSocket | undefined = undefined;
   /**
-   * The receiver's address. Undefined until it has made contact, and also after another receiver has taken this
-   * address.
+   * The receiver's address. Undefined until the receiver has made contact, and also after another receiver has taken
+   * this address.
    */
   address: SocketAddress | undefined = undefined;
   /**
@@ -83,7 +86,7 @@ export class ReplyPath<User> {
   }
 
   /**
-   * The address to send to. With encryption it is undefined unless the current session at that address uses the
+   * The address to send to. With encryption the value is undefined unless the current session at that address uses the
    * receiver's key, because peers with different keys share the socket.
    */
   get target(): SocketAddress | undefined {
@@ -105,7 +108,10 @@ export class ReplyPath<User> {
     return this.hasResponded && this.challenged === this.destination;
   }
 
-  /** Whether a datagram may be sent. If the path is not validated, this uses up its credit. */
+  /**
+   * Whether a datagram may be sent. If the path is not validated, the datagram's length is deducted from
+   * `creditLength`.
+   */
   trySpendCredit(length: number): boolean {
     if (this.isValidated) {
       return true;
@@ -233,7 +239,7 @@ export class ReplyPaths<User> {
 
   /**
    * Whether to move the path to the new address from which a probe came. The path moves if the probe took the path's
-   * current route, because a NAT has then changed its mapping. It also moves if the current route is inactive.
+   * current route, because a NAT has then changed its mapping. The path also moves if the current route is inactive.
    *
    * A direct route to this socket's address is preferred to one through a load balancer, but only while the path is
    * unused, so that a running stream stays on a route that works.

@@ -6,7 +6,7 @@
  *
  * Some network paths silently drop large datagrams (an MTU black hole). So a range that is requested repeatedly is
  * resent in small datagrams. A frame that is too large for a small datagram is sent alone. If that frame never arrives,
- * the error log reports it.
+ * the error log reports the problem.
  *
  * @hot
  * @source aeron-driver/NetworkPublication
@@ -60,7 +60,10 @@ export interface LossRepairOptions extends Omit<DataSenderOptions, 'maxSendsPerP
   readonly outbox: ConductorOutbox;
 }
 
-/** Handles the NAKs of one stream, and tells the conductor from which position the log must be kept for them. */
+/**
+ * Handles the NAKs of one stream, and tells the conductor from which position the log must be retained for
+ * retransmissions.
+ */
 export class LossRepair {
   readonly #options: LossRepairOptions;
   readonly #retransmits: RetransmitHandler;
@@ -69,8 +72,8 @@ export class LossRepair {
   readonly #neededPosition = new Int64Cell();
   #resendStartDeadlineNs = Number.NEGATIVE_INFINITY;
   /**
-   * One requested range is monitored to see whether it is stuck. These fields hold its start, the time of the last NAK
-   * for it, and the time after which a further NAK means that it is stuck.
+   * One requested range is monitored, to detect that its retransmissions never arrive. These fields hold the range's
+   * start, the time of its last NAK, and the time after which a further NAK marks the range as stuck.
    */
   #watchedTermId = 0;
   #watchedTermOffset = 0;
@@ -128,7 +131,7 @@ export class LossRepair {
     }
   }
 
-  /** Sends the delayed retransmissions that are due. @returns whether it must be called again in the next pass. */
+  /** Sends the delayed retransmissions that are due. @returns whether `poll` must be called again in the next pass. */
   poll(now: CycleTime): boolean {
     const { isActive } = this.#retransmits;
     if (isActive) {
@@ -164,7 +167,7 @@ export class LossRepair {
 }
 
 class Resender {
-  /** Nothing below this position is resent, because its pages may have been released. It only grows. */
+  /** Nothing below this position is resent, because the pages there may have been released. The position only grows. */
   readonly start = new Int64Cell();
   readonly #terms: readonly AtomicBuffer[];
   readonly #termLength: number;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Responds to NAKs with retransmissions, after an optional delay. For a while it then ignores NAKs for the same data,
- * because they were sent before the retransmission arrived. Runs in the sender.
+ * Responds to NAKs with retransmissions, after an optional delay. After a retransmission, NAKs for the same data are
+ * ignored for a while, because those NAKs were sent before the retransmission arrived. Runs in the sender.
  *
  * Each retransmission in progress is an "action". A unicast stream has one action, which each new NAK replaces. A
  * stream to a group has a limited number of actions. If all are in use, a NAK is counted and dropped, and the receiver
- * repeats it.
+ * repeats the NAK.
  */
 import type { CycleTime } from '@aeron/core/internal';
 import type { FlowControl } from '../strategies/flow-control.ts';

@@ -70,8 +70,8 @@ export class SendChannelEndpoint implements DestinationSocket {
   readonly acceptsPaths: boolean;
   isOpen = false;
   /**
-   * The reply path of a channel with a `path-id`. Once the receiver has opened the path, it is used instead of this
-   * endpoint's own socket and the channel's address.
+   * The reply path of a channel with a `path-id`. Once the receiver has opened the path, the path is used instead of
+   * this endpoint's own socket and the channel's address.
    */
   readonly #path: ReplyPath<SendChannelEndpoint> | undefined;
   readonly #publications: SenderPublication[] = [];
@@ -119,7 +119,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     this.job = options.schedule.add(work, { stage: SenderStage.CONTROL, repeats: false, needsWakeUps: true });
   }
 
-  /** Sends one datagram. @returns bytes accepted; less than `length` if it must be sent again. */
+  /** Sends one datagram. @returns bytes accepted; less than `length` if the datagram must be sent again. */
   send(buffer: AtomicBuffer, offset: number, length: number): number {
     const address = this.#address;
     const destinations = this.destinations;
@@ -207,7 +207,8 @@ export class SendChannelEndpoint implements DestinationSocket {
     const lengthBefore = counters.retransmittedLength;
     const control = this.sockets.control;
     let bytesReceived = 0;
-    // The limit grows with the number of publications, because each one adds status messages and makes a pass longer.
+    // The limit grows with the number of publications, because each publication adds status messages and makes a pass
+    // longer.
     const streamCount = this.acceptsPaths ? counters.publicationCount : this.#publications.length;
     const limit = Math.max(MAX_CONTROL_DATAGRAMS_PER_POLL, streamCount);
     for (let i = 0; i < limit; i++) {
@@ -266,7 +267,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     const { streamId, sessionId, owner } = publication.spec;
     const isReused = this.#publicationsByStream.size > 0 && this.isOpen && this.#address.port !== 0;
     if (isReused && owner === undefined && this.destinations === undefined) {
-      // A new stream must not inherit the backoff of an earlier one, whose receiver may have been restarting.
+      // A new stream must not inherit the backoff of an earlier stream, whose receiver may have been restarting.
       this.retryHandshakesNow([this.#address]);
     }
     let bySession = this.#publicationsByStream.get(streamId);

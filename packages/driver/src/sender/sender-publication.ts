@@ -67,7 +67,10 @@ export interface SenderPublicationOptions extends SenderShared {
   readonly config: SenderConfig;
   readonly dataWaitQueue: WaitQueue;
   readonly wakes: StreamWakes;
-  /** Called when the first receiver connects. If it returns false, it is called again at the next status message. */
+  /**
+   * Called when the first receiver connects. If this callback returns false, it is called again at the next status
+   * message.
+   */
   readonly onConnected: (publication: SenderPublication) => boolean;
 }
 
@@ -96,7 +99,10 @@ export class SenderPublication {
   readonly #wakes: StreamWakes;
   readonly #slackNs: number;
   readonly #reportStepLength: number;
-  /** Tells the conductor that the first receiver has connected. It is set to undefined once that has succeeded. */
+  /**
+   * Tells the conductor that the first receiver has connected. This field is set to undefined once the conductor has
+   * been told.
+   */
   #onConnected: SenderPublicationOptions['onConnected'] | undefined;
   /** Until this time, `doWork` only checks for new data, unless a control frame arrives. */
   #nextCheckNs = Number.NEGATIVE_INFINITY;
@@ -244,9 +250,9 @@ export class SenderPublication {
   }
 
   /**
-   * Whether the position of a status message is plausible. It must be within half a term of the sender position, or
-   * within data that is published but not sent yet. A receiver can reach such data by replaying a spy's recording. See
-   * docs/internals/transport.md#loss-and-flow-control.
+   * Whether the position of a status message is plausible. The position must be within half a term of the sender
+   * position, or within data that is published but not sent yet. A receiver can reach such data by replaying a spy's
+   * recording. See docs/internals/transport.md#loss-and-flow-control.
    */
   isPositionPlausible(report: ReceiverReport): boolean {
     this.#position.getInto(cell);
@@ -326,7 +332,7 @@ export class SenderPublication {
     }
   }
 
-  /** Called when a receiver has reported an error. Flow control stops waiting for it. */
+  /** Called when a receiver has reported an error. Flow control stops waiting for that receiver. */
   onReceiverError(receiverId: bigint, groupTag: bigint | undefined): void {
     this.#wake();
     this.#receivers.onError(receiverId, groupTag);

@@ -49,14 +49,15 @@ const NO_CORRELATION = -1;
 /** Idle time after which a heartbeat is sent. */
 export const HEARTBEAT_INTERVAL_NS = 100_000_000;
 /**
- * While a stream stays idle, its heartbeat interval doubles. Its upper limit is this time multiplied by the driver's
- * publication count. See docs/internals/transport.md#loss-and-flow-control.
+ * While a stream stays idle, its heartbeat interval doubles. The interval's upper limit is this time multiplied by the
+ * driver's publication count. See docs/internals/transport.md#loss-and-flow-control.
  */
 const HEARTBEAT_INTERVAL_PER_STREAM_NS = 1_000_000;
 const MAX_HEARTBEAT_INTERVAL_NS = 1_000_000_000;
 const HEARTBEATS_PER_CONNECTION_TIMEOUT = 5;
 /**
- * How many end-of-stream heartbeats a closing driver sends. It sends several, because it can't resend a lost one later.
+ * How many end-of-stream heartbeats a closing driver sends. Several are sent, because the driver can't resend a lost
+ * heartbeat later.
  */
 const LAST_HEARTBEAT_COUNT = 5;
 
@@ -154,7 +155,10 @@ export interface HeartbeatsOptions extends StreamFramesOptions {
   readonly slackNs: number;
 }
 
-/** Tells the receivers of an idle stream its position, and whether it has ended. */
+/**
+ * Sends the heartbeats of an idle stream. They tell the receivers the stream's position, and whether the stream has
+ * ended.
+ */
 export class Heartbeats {
   /** A heartbeat is due after this time. */
   dueNs = Number.NEGATIVE_INFINITY;

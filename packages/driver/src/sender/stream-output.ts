@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Sends the frames of one publication to the destinations of its endpoint. A response publication sends to the client
- * that requested a SETUP last, and sends nothing before the first request.
+ * that most recently requested a SETUP, and sends nothing before the first request.
  *
  * @hot
  */
@@ -68,7 +68,7 @@ export class StreamOutput {
     return requester === undefined ? 0 : this.endpoint.sendBatchTo(buffer, offset, batch, requester);
   }
 
-  /** Called when a receiver requests a SETUP. A response publication sends to it from now on. */
+  /** Called when a receiver requests a SETUP. A response publication sends to that receiver from now on. */
   onSetupRequested(address: string, port: number): void {
     if (this.isResponse && (this.#requester?.address !== address || this.#requester.port !== port)) {
       this.#setRequester(address, port);

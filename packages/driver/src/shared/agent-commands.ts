@@ -79,8 +79,8 @@ export type SenderCommand =
       readonly endpointId: number;
       readonly uri: string;
       /**
-       * The address that the URI resolves to. It is needed because the destination may have been added under another
-       * name.
+       * The address that the URI resolves to. The address is needed because the destination may have been added under
+       * another name.
        */
       readonly address?: SocketAddress | undefined;
     }
@@ -126,8 +126,8 @@ export interface ReceiverImageSpec extends ImageSetup {
   readonly isReliable: boolean;
   readonly initialWindowLength: number;
   /**
-   * The maximum window of congestion control. A duplicate packet shows that its transport is alive only if it is at
-   * most this far behind the position of the last status message.
+   * The maximum window of congestion control. A duplicate packet counts as activity of its transport only if the packet
+   * is at most this far behind the position of the last status message.
    */
   readonly maxWindowLength: number;
 }
@@ -197,7 +197,7 @@ export type ConductorCommand =
   /** The agent has released the endpoint, so the conductor can free its counters. */
   | { readonly kind: 'endpoint-closed'; readonly endpointId: number }
   | { readonly kind: 'destination-closed'; readonly endpointId: number; readonly destinationId: number }
-  /** The response to each command that adds or removes a destination of a publication, even if it failed. */
+  /** The response to each command that adds or removes a destination of a publication, even if the command failed. */
   | { readonly kind: 'send-destinations-changed' }
   | { readonly kind: 'publication-released'; readonly registrationId: number }
   | { readonly kind: 'image-released'; readonly correlationId: number }
@@ -273,7 +273,10 @@ export type NativeResourceCommand =
 
 /** Native-resource agent → conductor. */
 export type NativeResourceResponse =
-  /** `result` is the channel or the address. It is missing for a log, and for a name that is unknown. */
+  /**
+   * `result` is the channel or the address. The field is missing in the response to a log request, and for a name that
+   * can't be resolved.
+   */
   | { readonly kind: 'done'; readonly requestId: number; readonly result?: UdpChannel | SocketAddress | undefined }
   /** The request failed. The error code and the message are for the client. */
   | { readonly kind: 'failed'; readonly requestId: number; readonly errorCode: number; readonly message: string };

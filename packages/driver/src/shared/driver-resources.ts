@@ -2,9 +2,9 @@
 /**
  * The resources that the agents of a driver get when they are created. These objects never change afterwards.
  *
- * Agents in the same thread share one resources object. Each further thread has its own, with the same mapped files and
- * shared memory. So agents must exchange data only through that memory and the queues, and not through any other object
- * in their resources.
+ * Agents in the same thread share one resources object. Each further thread has its own resources object, with the same
+ * mapped files and shared memory. So agents must exchange data only through that memory and the queues, and not through
+ * any other object in their resources.
  */
 
 import type {
@@ -68,6 +68,6 @@ export interface DriverResources extends AgentResources {
   readonly validateTermination: TerminationValidator;
   /** Whether the CnC file is no longer where clients look for it. The path may belong to another driver then. */
   readonly isDirectoryRemoved?: () => boolean;
-  /** Called for each allowed termination request. It returns immediately; the driver closes later. */
+  /** Called for each allowed termination request. The callback returns immediately; the driver closes later. */
   readonly onTerminationRequested: () => void;
 }

@@ -96,7 +96,7 @@ export class NodeClock implements Clock {
   }
 
   excludePauses(): () => void {
-    this.#detectPause(); // Record a clock reading now, so that the time before this call of `excludePauses` is not mistaken for a pause.
+    this.#detectPause(); // Record a reading, so that the time before this call does not look like a pause.
     Atomics.add(this.#pauses, REQUEST_COUNT, 1);
     return () => void Atomics.sub(this.#pauses, REQUEST_COUNT, 1);
   }
