@@ -24,8 +24,8 @@ const PHASE_COLORS: Readonly<Record<Phase, string>> = {
 const spanClusterKey = ({ clusterKey, clusterId }: Span): string => clusterKey ?? `${clusterId}`;
 
 /**
- * Returns the keys of all clusters, including stopped ones. It omits the temporary key of a new member that has no
- * incarnation id yet, which would otherwise appear as a separate, stopped cluster.
+ * Returns the keys of all clusters, including stopped ones. A new member has a temporary key until it gets an
+ * incarnation id. That key is omitted, or it would appear as a separate, stopped cluster.
  */
 export function clusterKeysOf({ clusters, timeline }: ViewModel): string[] {
   const currentKeys = clusters.map(({ key }) => key);

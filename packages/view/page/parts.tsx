@@ -63,7 +63,7 @@ export function Info({ info }: { info: Readonly<Record<string, string | number |
 }
 
 /**
- * Shows only the first items of a long list, so that it stays cheap to draw.
+ * Shows only the first items of a long list, so that the list stays cheap to draw.
  *
  * @returns the items to draw, and a button for more.
  */

@@ -15,7 +15,7 @@ export type Source = ReturnType<typeof useSource>;
 
 export function useSource(flowKey: string) {
   const [serverSnapshot, setServed] = useState<Snapshot>();
-  // Keep a snapshot from a file in separate state, so that a late response from the server can't replace it.
+  // Keep a snapshot from a file in separate state, so that a late response from the server can't replace that snapshot.
   const [fileSnapshot, setOpened] = useState<Snapshot>();
   const [mode, setMode] = useState<'live' | 'paused' | 'file'>('live');
   const [isOffline, setOffline] = useState(false);

@@ -60,8 +60,8 @@ export function stopOnSignals(stopping: AbortController, onSignal: (status: numb
 }
 
 /**
- * If `npx` started this process through a shell, aborts `stopping` when `npx` exits. `npx` passes SIGTERM only to the
- * shell, so a server would otherwise keep running unnoticed.
+ * If `npx` started this process through a shell, aborts `stopping` when that parent process exits. `npx` passes SIGTERM
+ * only to the shell, so a server would otherwise keep running unnoticed.
  */
 export function stopWithNpx(stopping: AbortController): void {
   if (process.env['npm_command'] !== 'exec') {

@@ -45,8 +45,8 @@ const QUOTA_FRACTIONS: Readonly<Record<ReservationReason, number>> = {
 /** While a peer uses less than this fraction of its quota, its images get their whole window in advance. */
 const LOW_USAGE_FRACTION = 1 / 16;
 /**
- * Windows are not reserved in advance once all peers together use this fraction of their limit, because an attacker may
- * have many addresses.
+ * Windows are not reserved in advance once all peers together use this fraction of the driver's memory budget, because
+ * an attacker may have many addresses.
  */
 const LOW_TOTAL_USAGE_FRACTION = 7 / 8;
 /** Other streams leave this much of a quota free, so that a server can send a rejection reason on a small stream. */

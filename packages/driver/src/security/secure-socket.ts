@@ -68,8 +68,8 @@ export class SecureSocket implements DatagramSocket {
   /** The costly datagrams of this poll. They include all delivered datagrams. */
   #costlyCount = 0;
   /**
-   * A poll that reaches its limit is repeated immediately. This is the number of datagrams that such earlier polls
-   * skipped, which also counts towards `MAX_SKIPPED_PER_POLL`.
+   * The number of datagrams skipped by the directly preceding polls that reached their limit. Callers repeat such a
+   * poll immediately, so this number also counts towards `MAX_SKIPPED_PER_POLL`.
    */
   #skippedBefore = 0;
 

@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Ownership of a driver's directory. The owner locks a file in the directory. The operating system releases that lock
- * however the thread exits, and the lock is visible to all containers. The file's content indicates whether the
+ * no matter how the thread exits, and the lock is visible to all containers. The file's content indicates whether the
  * directory is to be deleted when its driver stops. See docs/internals/transport.md#files-and-processes.
  */
 import { defaultAeronDirectory, IMAGES_DIRECTORY, PUBLICATIONS_DIRECTORY } from '@aeron/codecs/internal';
 import { type Files, isRemoved, type OpenFile, type Platform } from '@aeron/core/internal';
 
 export const LOCK_FILE = 'driver.lock';
-/** An entry that belongs to the file system rather than the driver. It exists if the directory is a mount point. */
+/**
+ * An entry that belongs to the file system rather than the driver. The entry exists if the directory is a mount point.
+ */
 export const LOST_AND_FOUND = 'lost+found';
 
-/** Contents of the lock file. It is empty until its driver has taken over the directory. */
+/** Contents of the lock file. The file is empty until a driver has taken over the directory. */
 const KEPT = Buffer.from('kept\n');
 const TEMPORARY = Buffer.from('temporary\n');
 /** Matches the suffix of names from `randomAeronDirectory`. No later driver is started in such a directory. */
@@ -23,8 +25,8 @@ const RANDOM_SUFFIX = /^-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 const UNDELETABLE_DIRECTORY_CODES: ReadonlySet<unknown> = new Set(['EBUSY', 'EROFS', 'EACCES']);
 
 /**
- * The state of the directory's previous driver. `unknown` means that there was none, that it was another Aeron
- * implementation, or that the file system has no locks.
+ * The state of the directory's previous driver. `unknown` means that there was no previous driver, that the driver was
+ * another Aeron implementation, or that the file system has no locks.
  */
 export type PreviousDriver = 'active' | 'ended' | 'unknown';
 
@@ -43,7 +45,7 @@ export class OwnedDirectory {
     this.previousDriver = previousDriver;
   }
 
-  /** Creates the directory if necessary, and tries to lock it. Then call `takeOver` or `leave`. */
+  /** Creates the directory if necessary, and tries to lock it. Afterwards, call `takeOver` or `leave`. */
   static lock(files: Files, path: string): OwnedDirectory {
     for (;;) {
       files.createDirectories(path);
@@ -93,8 +95,8 @@ export class OwnedDirectory {
   }
 
   /**
-   * Deletes the directory if it is temporary, and otherwise only the logs. If the directory was removed in the
-   * meantime, its path may now belong to another driver, so nothing is deleted. Idempotent.
+   * Deletes the directory if the directory is temporary, and otherwise only the logs. If the directory was removed in
+   * the meantime, its path may now belong to another driver, so nothing is deleted. Idempotent.
    *
    * @param hasStarted whether the driver has started. If not, even a permanent directory is deleted, because a CnC file
    * without a version would make other drivers wait.
@@ -126,7 +128,7 @@ export class OwnedDirectory {
 
 /**
  * Deletes the content of a directory, and keeps the directory and its permissions. The lock file is deleted last, so
- * that an interrupted deletion is completed later.
+ * that an interrupted deletion can be recognised and completed later.
  */
 export function emptyDirectory(files: Files, path: string): void {
   deleteContent(files, path);
@@ -192,6 +194,6 @@ function ignoringErrors(work: () => void): void {
   try {
     work();
   } catch {
-    // The directory has no lock file, or another process is deleting it. Neither is a reason to fail.
+    // The directory has no lock file, or another process is deleting the directory. Neither is a reason to fail.
   }
 }

@@ -87,7 +87,7 @@ export interface Preparation {
 /**
  * Creates or empties the driver's directory, and locks it.
  *
- * @returns the directory, empty except for its lock. The caller must release it.
+ * @returns the directory, empty except for its lock. The caller must release the directory.
  * @throws AeronError ACTIVE_DRIVER; DRIVER_TIMEOUT if another driver is starting; CNC_VERSION or CNC_CORRUPT if the
  * directory belongs to another version or is corrupt; FILE_ACCESS; STORAGE_SPACE. If the signal is aborted, the
  * function throws the signal's reason.
@@ -109,7 +109,8 @@ export async function prepareDirectory(
       preparation.logger.log('DIRECTORY_EXISTS', `${path} exists`);
     }
     withFileErrors(path, 'delete', () => checkNoForeignFiles(files, path));
-    // A directory of another user is deleted and created again, because its owner could replace the driver's files.
+    // A directory of another user is deleted and created again, because that user could otherwise replace the driver's
+    // files.
     const isForeign = files.isOwnedByOtherUser?.(path) === true;
     if (isForeign && !config.dirDeleteOnStart) {
       await inspectOldDriver(platform, config, preparation, 'unknown');
@@ -240,7 +241,8 @@ function withFileErrors<T>(path: string, action: string, work: () => T): T {
 
 /**
  * Records the error of a crashed driver thread in the driver's error log, and notifies the clients. Runs in the thread
- * that launched the driver. Does nothing if the CnC file does not exist. @throws AeronError if its files can't be used.
+ * that launched the driver. Does nothing if the CnC file does not exist. @throws AeronError if the driver's files can't
+ * be used.
  */
 export function cleanUpCrashedDriver(platform: Platform, config: DriverConfig, failure: Error): void {
   const path = cncFilePath(config.aeronDirectoryName);

@@ -3,13 +3,13 @@
  * The state that the conductor's and the receiver's half of an image share, in one slot of shared memory. Each field
  * has one writer.
  *
- * Some values belong together, such as position and window of the next status message. They are guarded by two change
- * numbers: the writer increments `begin`, writes the values and sets `end`; the reader uses them only if both numbers
- * are equal. So the reader sees the latest values, not every value. Gaps must not be skipped, so they go through a ring
- * with `head` and `tail`.
+ * Some values belong together, such as position and window of the next status message. Such values are guarded by two
+ * change numbers: the writer increments `begin`, writes the values and sets `end`; the reader uses the values only if
+ * both numbers are equal. So the reader sees the latest values, not every value. Gaps must not be skipped, so they go
+ * through a ring with `head` and `tail`.
  *
- * Each half also has one change number for all of its fields. It is incremented after each write, so that the reader
- * checks a single number per duty cycle.
+ * Each half also has one change number for all of its fields. That number is incremented after each write, so that the
+ * reader checks a single number per duty cycle.
  *
  *   conductor writes: status message, loss, isSendingEos, rttRequest, reservation, state     receiver writes: the rest
  */
@@ -96,7 +96,7 @@ export class SharedImageState {
   }
 
   /**
-   * Returns the change number of all fields that the conductor writes. Read it before those fields.
+   * Returns the change number of all fields that the conductor writes. Read this number before those fields.
    *
    * @param lastSeen the result of the previous call. While the number stays the same, the method needs only a
    * non-atomic load.
@@ -106,7 +106,10 @@ export class SharedImageState {
     return this.#buffer.int32[at >> 2] === lastSeen ? lastSeen : this.#buffer.getInt32Volatile(at);
   }
 
-  /** Returns the change number of the fields that the receiver writes. It does not cover times and counts. */
+  /**
+   * Returns the change number of the fields that the receiver writes. Writes of times and counts do not change this
+   * number.
+   */
   receiverChange(lastSeen: number): number {
     const at = this.#start + RECEIVER_CHANGE_OFFSET;
     return this.#buffer.int32[at >> 2] === lastSeen ? lastSeen : this.#buffer.getInt32Volatile(at);
@@ -124,7 +127,8 @@ export class SharedImageState {
   /**
    * Receiver: reads the scheduled status message into `smPosition` and `smWindowLength`.
    *
-   * @returns its change number, or WRITE_IN_PROGRESS if it was being written: retry in the next duty cycle.
+   * @returns the message's change number, or WRITE_IN_PROGRESS if the message was being written. In that case, retry in
+   * the next duty cycle.
    */
   readStatusMessage(): number {
     const change = this.#buffer.getInt32Volatile(this.#start + SM_END_OFFSET);
@@ -142,7 +146,7 @@ export class SharedImageState {
   offerGap(termId: number, termOffset: number, length: number): boolean {
     const buffer = this.#buffer;
     const tail = buffer.getInt32(this.#start + GAP_TAIL_OFFSET);
-    // The volatile load ensures that the receiver has read the entry before it is overwritten.
+    // The volatile load ensures that the receiver has read the entry before the conductor overwrites the entry.
     if (((tail - buffer.getInt32Volatile(this.#start + GAP_HEAD_OFFSET)) | 0) >= GAP_RING_CAPACITY) {
       return false;
     }
@@ -158,7 +162,7 @@ export class SharedImageState {
   /**
    * Receiver: reads the next gap into `lossTermId`, `lossTermOffset` and `lossLength`.
    *
-   * @returns whether there was one.
+   * @returns whether there was a gap.
    */
   takeGap(): boolean {
     const buffer = this.#buffer;
@@ -174,7 +178,10 @@ export class SharedImageState {
     return true;
   }
 
-  /** Conductor: sets a gap. The receiver sends a NAK for the gap, or fills it if the stream is unreliable. */
+  /**
+   * Conductor: sets a gap. The receiver sends a NAK for the gap, or fills the gap with padding if the stream is
+   * unreliable.
+   */
   scheduleLoss(termId: number, termOffset: number, length: number): void {
     const change = this.#begin(LOSS_BEGIN_OFFSET);
     this.#buffer.putInt32(this.#start + LOSS_TERM_ID_OFFSET, termId);
@@ -221,8 +228,8 @@ export class SharedImageState {
   }
 
   /**
-   * Writer: conductor. True if the image lingers or is done, so the receiver must release it. A non-atomic load is
-   * enough, because no later read depends on this flag.
+   * Writer: conductor. True if the image lingers or is done, so the receiver must release the image. A non-atomic load
+   * is enough, because no later read depends on this flag.
    */
   get isClosing(): boolean {
     return this.#buffer.getInt32(this.#start + IS_CLOSING_OFFSET) === 1;
@@ -257,7 +264,7 @@ export class SharedImageState {
   /**
    * Conductor: reads `lastPacketTimeNs` without allocating.
    *
-   * @returns whether it differs from the value that the cell had.
+   * @returns whether the time differs from the cell's previous value.
    */
   readLastPacketTime(lastSeen: Int64Cell): boolean {
     const before = lastSeen.value;
@@ -353,7 +360,7 @@ export class SharedImageState {
     return change;
   }
 
-  /** Increments the conductor's change number and wakes the receiver. Call it after writing the values. */
+  /** Increments the conductor's change number and wakes the receiver. Call this method after writing the values. */
   #notifyReceiver(): void {
     this.#increment(CONDUCTOR_CHANGE_OFFSET);
     this.#receiver.wake(this.#index);

@@ -8,8 +8,8 @@ import type { StateSlot } from './state-table.ts';
 import { type StreamWakes, streamWakes } from './stream-wakes.ts';
 
 /**
- * A stream to a group retains this many extra bytes for retransmission to receivers that it does not know yet, such as
- * a receiver that is merging a replay with the live stream.
+ * A stream to a group retains this many extra bytes for retransmission to receivers that the sender does not know yet,
+ * such as a receiver that is merging a replay with the live stream.
  */
 export const GROUP_RESEND_LENGTH = 256 * 1024;
 
@@ -122,7 +122,9 @@ export class SharedPublicationState {
     this.#setFlag(IS_REVOKED_OFFSET, value);
   }
 
-  /** Writer: conductor. Position of the fastest spy. The sender follows it if spies simulate a connection. */
+  /**
+   * Writer: conductor. Position of the fastest spy. The sender follows this position if spies simulate a connection.
+   */
   get maxSpyPosition(): number {
     return this.#buffer.getInt64Volatile(this.#start + MAX_SPY_POSITION_OFFSET);
   }

@@ -24,8 +24,8 @@ const GAP_RING_LENGTH = GAP_ENTRY_LENGTH * GAP_RING_CAPACITY;
 export const STREAM_AGENTS = ['conductor', 'sender', 'receiver'] as const;
 export type StreamAgent = (typeof STREAM_AGENTS)[number];
 /**
- * A wake area starts with a summary word, which is padded to this length so that it has its own cache lines. One bit
- * for each slot follows.
+ * A wake area starts with a summary word, which is padded to this length so that it has its own cache lines. A bitmap
+ * with one bit for each slot follows. The summary word shows whether any of those bits is set.
  */
 export const WAKE_SUMMARY_LENGTH = 128;
 const WAKE_AREA_LENGTH = WAKE_SUMMARY_LENGTH + STATE_SLOT_COUNT / 8;
@@ -109,7 +109,7 @@ export class StateSlots {
     return index;
   }
 
-  /** Frees a slot. Call it after both agents have released the slot. */
+  /** Frees a slot. Call this method after both agents have released the slot. */
   free(index: number): void {
     this.#free.push(index);
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Lets one half of a stream wake the other half. If both halves run in the same thread, a wake-up is a function call.
- * Otherwise the caller sets the bit of the stream's slot in the state table. It also sets a summary word, which
+ * Otherwise the caller sets the bit of the stream's slot in the state table. The caller also sets a summary word, which
  * indicates that some bit is set, and then signals the wait queue of the other agent.
  *
  * @hot
@@ -45,7 +45,9 @@ export class StreamWakes {
     this.#jobs[slotIndex] = job;
   }
 
-  /** Wakes the job of the stream in this slot. Call it after all changes to the shared state have been written. */
+  /**
+   * Wakes the job of the stream in this slot. Call this method after all changes to the shared state have been written.
+   */
   wake(slotIndex: number): void {
     const job = slotIndex < this.#jobs.length ? this.#jobs[slotIndex] : undefined;
     if (job === undefined) {
@@ -85,7 +87,8 @@ export function streamWakes({ memory }: Pick<StateSlot, 'memory'>, agent: Stream
 }
 
 /**
- * Connects the wake-ups to the wait queues of the agents. If a driver has several threads, call it in each of them.
+ * Connects the wake-ups to the wait queues of the agents. If a driver has several threads, call this function in each
+ * thread.
  *
  * @cold
  */
@@ -96,9 +99,9 @@ export function signalStreamWakes(memory: SharedArrayBuffer, file: WakeFile | un
 }
 
 /**
- * Returns how many bytes a sender or receiver that sleeps between passes may transfer before it wakes the conductor.
- * The conductor has nothing to do until the data has used up a part of the window. So the agent reports its progress
- * only in steps of this length, and at its next timer.
+ * Returns how many bytes the sender or receiver may transfer before waking the conductor. This applies if the agent
+ * sleeps between passes. The conductor has nothing to do until the data has used up a part of the window. So the agent
+ * reports its progress only in steps of this length, and at its next timer.
  *
  * @returns 0 if each message must be reported.
  */

@@ -58,7 +58,7 @@ export function newSubscriberPosition(
 }
 
 /**
- * Allocates the heartbeat counter of a client. The client writes its time to it, epoch ms.
+ * Allocates the heartbeat counter of a client. The client writes its current time to the counter, in epoch ms.
  *
  * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
  * @source aeron-driver/ClientHeartbeatTimestamp
@@ -111,7 +111,7 @@ export function newChannelCounter(
 }
 
 /**
- * Allocates the counter for the bound address of one socket. Call `publishBoundAddress` when it is bound.
+ * Allocates the counter for the bound address of one socket. Call `publishBoundAddress` when the socket is bound.
  *
  * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
  * @source aeron-driver/SendLocalSocketAddress, aeron-driver/ReceiveLocalSocketAddress

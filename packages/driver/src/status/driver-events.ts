@@ -14,8 +14,8 @@ import {
 import { AtomicBuffer, type Platform, VERSION } from '@aeron/core/internal';
 
 /**
- * The source of the driver's events. All agents of a thread share one source, and each agent refreshes it in its duty
- * cycle.
+ * The source of the driver's events. All agents of a thread share one source, and each agent refreshes that source in
+ * its duty cycle.
  */
 export type DriverEvents = EventSource<(typeof driverEvents)['rows']>;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Writes the file loss-report.dat, which has one entry for each image with lost data. The observation count of an entry
- * is written last, because readers stop at an entry without it. Conductor only.
+ * is written last, because readers stop at an entry whose count is 0. Conductor only.
  *
  * @source aeron-driver/LossReport
  */

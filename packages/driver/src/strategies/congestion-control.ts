@@ -4,7 +4,7 @@
 import { checkArgument, checkOptions, Expect, NS_PER_SECOND, type OptionKinds } from '@aeron/core/internal';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 
-/** The state of an image after one pass over it, as stream positions. */
+/** The state of an image after one update by the conductor, as stream positions. */
 export interface RebuildProgress {
   readonly consumptionPosition: number;
   /** All data before this position has arrived. */
@@ -83,7 +83,7 @@ const MIN_PERIOD_NS = 10_000_000;
 const RTT_INTERVAL_NS = 50_000_000;
 /**
  * Normally only a shorter measurement replaces the stored round-trip time. Once the stored value is this old, any
- * measurement replaces it, because the route may have changed.
+ * measurement replaces that value, because the route may have changed.
  */
 const RTT_LIFETIME_NS = 10 * NS_PER_SECOND;
 /** The window allows this multiple of the measured bandwidth-delay product, so that the throughput can grow. */
@@ -95,8 +95,8 @@ const PATH_GAIN = 2;
 const RECOVERY_STEPS_PER_WINDOW = 16;
 
 /**
- * The window of a cluster's log. It has three parts, and the socket buffer needs capacity only for the first. See
- * docs/internals/consensus.md#replication.
+ * Computes the receiver window for a cluster's log. The window has three parts, and the socket buffer needs capacity
+ * only for the first. See docs/internals/consensus.md#replication.
  *
  *     initial window + data in flight (bandwidth-delay product) + backlog (data received but not yet read)
  */
@@ -167,7 +167,8 @@ export class BacklogCongestionControl implements CongestionControl {
     this.#maxPathLength = this.#hasLost
       ? this.#pathLength >> 1
       : Math.min(this.#maxPathLength + initialWindowLength / RECOVERY_STEPS_PER_WINDOW, maxWindowLength) | 0;
-    // Shrink the in-flight allowance slowly, because a short pause of the sender does not mean that the path is slower.
+    // Shrink the limit on data in flight slowly, because a short pause of the sender does not mean that the path is
+    // slower.
     const targetLength = Math.max(PATH_GAIN * bytesPerNs * this.#rttNs, this.#pathLength - (this.#pathLength >> 3) - 1);
     this.#pathLength = Math.min(targetLength, this.#maxPathLength) | 0;
     this.#hasLost = false;
@@ -176,8 +177,9 @@ export class BacklogCongestionControl implements CongestionControl {
   }
 }
 
-// CUBIC (RFC 8312) for a receiver: the window, counted in MTUs, falls by a fifth on loss and grows along a cubic curve
-// that is flat where the loss happened, so that it lingers there and then probes.
+// CUBIC (RFC 8312) for a receiver: the window, counted in MTUs, shrinks by a fifth on loss, and then grows along a
+// cubic curve. The curve is flat near the window size at which the loss happened, so the window stays near that size
+// for a while before it grows further.
 //
 //   window = C · (t - k)³ + wMax      t: seconds since the last loss     k: when the curve is back at wMax
 

@@ -101,8 +101,8 @@ const STRATEGIES = ['max', 'min', 'tagged'] as const;
 const INT64_BITS = 64;
 
 /**
- * Parses the `fc` parameter. Like the C driver, it rejects unknown options; the Java driver ignores them, which hides
- * typos. @throws AeronError INVALID_ARGUMENT, which names the invalid part.
+ * Parses the `fc` parameter. Unknown options are rejected, as in the C driver. The Java driver ignores them, which
+ * hides typos. @throws AeronError INVALID_ARGUMENT, which names the invalid part.
  */
 export function parseFlowControl(text: string): FlowControlParameter {
   const [name, ...options] = text.split(',');

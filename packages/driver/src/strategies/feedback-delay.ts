@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How long a receiver waits before it sends a NAK, and before it repeats it. A single receiver sends it immediately. In
- * a group each receiver waits a random time, so that one NAK, which all of them see, serves the whole group.
+ * How long a receiver waits before it sends a NAK, and before it repeats the NAK. A single receiver sends its NAK
+ * immediately. In a group each receiver waits a random time, so that one NAK, which all of them see, serves the whole
+ * group.
  */
 
 /** @source aeron-driver/FeedbackDelayGenerator */
@@ -31,7 +32,9 @@ export class StaticDelayGenerator implements FeedbackDelayGenerator {
   }
 }
 
-/** A generator without delay, for unreliable streams. They pad a gap in the next pass instead of sending a NAK. */
+/**
+ * A generator without delay, for unreliable streams. Such streams pad a gap in the next pass instead of sending a NAK.
+ */
 export const NO_DELAY: FeedbackDelayGenerator = new StaticDelayGenerator(0, 0);
 
 /**

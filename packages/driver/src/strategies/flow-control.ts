@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Flow control of a network publication. A strategy runs in the sender. It gets status messages, SETUP requests and
- * idle passes, and returns the sender limit, a stream position.
+ * Flow control of a network publication. A strategy runs in the sender. The strategy is called for status messages,
+ * SETUP requests and idle duty cycles, and returns the sender limit, a stream position.
  */
 
 /**
@@ -80,7 +80,10 @@ export interface FlowControlListener {
 /** Assumed length of a receiver window. The real one may differ. */
 const ESTIMATED_WINDOW_LENGTH = 128 * 1024;
 
-/** Limits a retransmission to the end of the term, the requested length and a number of assumed receiver windows. */
+/**
+ * Limits a retransmission to the end of the term, the requested length and a multiple of the assumed receiver window
+ * length.
+ */
 export function retransmissionLength(
   termOffset: number,
   resendLength: number,

@@ -2,10 +2,10 @@
 /**
  * Finds gaps in a term while the receiver may be writing to it. Runs in the conductor.
  *
- * The receiver writes the payload of a packet first, and the length of its first frame last. So non-zero bytes do not
- * yet prove that a frame starts there. This scanner continues after the end of a gap, so it must not mistake such bytes
- * for a frame. It therefore ends a gap only at a valid frame header that contains its own term offset. Java Aeron needs
- * no such check, because it scans the same gap again in the next pass.
+ * The receiver writes the payload of a packet first, and the length of its first frame last. So non-zero bytes at an
+ * offset do not prove that a frame starts there. This scanner continues after the end of a gap, so it must not mistake
+ * such bytes for a frame. It therefore ends a gap only at a valid frame header that contains its own term offset. Java
+ * Aeron needs no such check, because its scan stops at the first gap, and is repeated in the next pass.
  *
  * @hot
  */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tracks the first gap in the current term of an image. Reports it after the NAK delay, and again after each retry
+ * Tracks the first gap in the current term of an image. Reports the gap after the NAK delay, and again after each retry
  * delay while the gap is the same. Runs in the conductor.
  */
 import { TermGapScanner } from '@aeron/codecs/internal';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Simulated packet loss, for tests and for debugging a deployment. An endpoint with a generator consults it for every
- * datagram that it is about to send or has received, and drops the ones that the generator selects. A generator belongs
- * to one direction of one endpoint. Runs in the sender or the receiver.
+ * Simulated packet loss, for tests and for debugging a deployment. An endpoint with a generator consults the generator
+ * for every datagram that it is about to send or has received, and drops the ones that the generator selects. A
+ * generator belongs to one direction of one endpoint. Runs in the sender or the receiver.
  *
  * @source aeron-driver/LossGenerator
  */
@@ -15,9 +15,9 @@ export interface LossGenerator {
    * Decides whether to drop a datagram.
    *
    * @param buffer holds the datagram at `offset`; valid during the call.
-   * @param length of the datagram in bytes, at least a frame header. A received one has passed `isFrameValid`.
+   * @param length of the datagram in bytes, at least a frame header. A received datagram has passed `isFrameValid`.
    * @param address numeric address of the sender or the destination; empty if several destinations get the datagram.
-   * @returns true to drop it.
+   * @returns true to drop the datagram.
    */
   shouldDropFrame(buffer: AtomicBuffer, offset: number, length: number, address: string, port: number): boolean;
 }
@@ -99,8 +99,8 @@ export class FixedLossGenerator implements LossGenerator {
 }
 
 /**
- * Drops `gapLength` bytes of one term at each multiple of `gapRadix` except 0, `totalGaps` times, when they are sent
- * for the first time. Retransmissions pass.
+ * Creates `totalGaps` gaps in one term. Each gap has `gapLength` bytes, and starts at a multiple of `gapRadix` other
+ * than 0. The data is dropped only when it is sent for the first time. Retransmissions pass.
  *
  * @source aeron-driver/MultiGapLossGenerator
  */
@@ -114,7 +114,7 @@ export class MultiGapLossGenerator implements LossGenerator {
 
   /**
    * @param gapRadix distance between gaps in bytes, rounded up to a power of two.
-   * @throws AeronError INVALID_ARGUMENT if a gap is not shorter than that.
+   * @throws AeronError INVALID_ARGUMENT if a gap is not shorter than that distance.
    */
   constructor(termId: number, gapRadix: number, gapLength: number, totalGaps: number) {
     checkArgument('termId', termId, Expect.int32);
@@ -156,7 +156,7 @@ export class MultiGapLossGenerator implements LossGenerator {
 
 /**
  * Whether the datagram is a data or padding frame of this term. Heartbeats do not count: if a heartbeat were recorded
- * as dropped, the data that follows it would look like a retransmission.
+ * as dropped, the data that follows the heartbeat would look like a retransmission.
  */
 function isDataOfTerm(header: DataHeaderFlyweight, length: number, termId: number): boolean {
   const type = length < DATA_HEADER_BLOCK_LENGTH ? FrameType.EXT : header.type;

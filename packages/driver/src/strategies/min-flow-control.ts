@@ -151,7 +151,7 @@ export class MinFlowControl implements FlowControl {
 
   /**
    * Whether to start tracking a receiver. A receiver that is too far behind must first catch up by retransmission,
-   * before the group waits for it.
+   * before the group waits for that receiver.
    */
   #mayJoin(windowEnd: number, minWindowEnd: number, report: ReceiverReport): boolean {
     const count = this.#receivers.length;

@@ -13,8 +13,8 @@ import type { RepairTime } from './repair-time.ts';
 /** Maximum number of tracked gaps. Further gaps wait until one of these is repaired. */
 export const MAX_OPEN_GAPS = 64;
 /**
- * A gap is normally requested again as soon as its retransmission is known to be lost. After this many NAKs, it is
- * requested again only after its timeout, because the sender may be unable to resend it.
+ * A gap is normally requested again as soon as its retransmission is known to be lost. After this many NAKs, the gap is
+ * requested again only after its timeout, because the sender may be unable to resend the data.
  */
 export const MAX_FAST_NAKS = 16;
 
@@ -27,7 +27,10 @@ export class GapTable {
   readonly nakCounts = new Int32Array(MAX_OPEN_GAPS);
   /** 1 if the gap's repair time has been measured, else 0. */
   readonly measured = new Uint8Array(MAX_OPEN_GAPS);
-  /** The sequence number of the gap's last NAK. It increases by two, modulo 2^32; `split` uses the odd numbers. */
+  /**
+   * The sequence number of the gap's last NAK. The numbers increase by two, modulo 2^32, which leaves the odd numbers
+   * for `split`.
+   */
   readonly nakNumbers = new Int32Array(MAX_OPEN_GAPS);
   /** 1 if data for a later NAK has arrived, which proves that this gap's retransmission was lost. Otherwise 0. */
   readonly knownLost = new Uint8Array(MAX_OPEN_GAPS);
@@ -83,7 +86,7 @@ export class OpenGaps {
     return this.table === undefined ? 0 : this.table.count;
   }
 
-  /** Term offset of the first gap. Call it only if there is one. */
+  /** Term offset of the first gap. Valid only if there is a gap. */
   get firstOffset(): number {
     return (this.table as GapTable).starts[0] as number;
   }
@@ -201,12 +204,12 @@ export class OpenGaps {
       const partEnd = isLastSlot ? end : offset + scanner.gapLength;
       const at = spare.appendPart(offset, partEnd, table, index);
       if (partEnd < end) {
-        // The data after this part has arrived for the same NAK, so this part's retransmission is lost. The lower
+        // Later data that the same NAK requested has arrived, so this part's retransmission was lost. A lower NAK
         // number makes the part count as requested by an earlier NAK.
         spare.nakNumbers[at] = ((spare.nakNumbers[at] as number) - 1) | 0;
       } else if (offset > start && (spare.nakCounts[at] as number) > 0) {
-        // The retransmission has arrived up to this last part, which may still be in flight. So its next NAK is
-        // delayed.
+        // The retransmission has arrived except for this last part, which may still be in flight. So the next NAK for
+        // this part is delayed.
         spare.dueNs[at] = Math.max(spare.dueNs[at] as number, now.ns + this.repairTime.estimateNs);
       }
       offset = partEnd;

@@ -8,14 +8,17 @@
  */
 
 /**
- * The repair time that is assumed before the first measurement. It equals the time for which the Java sender ignores
- * NAKs for data that it has just resent.
+ * The repair time that is assumed before the first measurement. The value equals the time for which the Java sender
+ * ignores NAKs for data that it has just resent.
  */
 export const UNMEASURED_REPAIR_NS = 10_000_000;
 /** Upper bound of the estimate. */
 export const MAX_REPAIR_NS = 1_000_000_000;
 
-/** The number of unexpectedly fast repairs after which the slowest of them replaces the initially assumed mean. */
+/**
+ * After this many unexpectedly fast repairs, the duration of the slowest one replaces the mean that was assumed at the
+ * start.
+ */
 const FIRST_REPAIRS = 8;
 /** After this many consecutive repairs without reordering, frames are assumed to arrive in order. */
 const REORDERING_WINDOW = 64;
@@ -62,7 +65,7 @@ export class RepairTime {
 
   /**
    * How long to wait for a reordered frame, before the frame counts as lost. The time is the same fraction of the round
-   * trip as in TCP (RFC 8985). It is zero while frames arrive in order.
+   * trip as in TCP (RFC 8985). The time is zero while frames arrive in order.
    */
   get reorderingNs(): number {
     return this.#reorderingCountdown > 0 ? Math.min(this.estimateNs / 4, UNMEASURED_REPAIR_NS) : 0;

@@ -2,18 +2,19 @@
 /**
  * Requests all gaps of the current term of an image in parallel, for a stream with one receiver. Runs in the conductor.
  *
- * The Java sender remembers one range: the one that it resent last. It ignores NAKs for that range for a while (its
- * linger), and serves a NAK for any other range immediately. A receiver that requests several ranges must therefore
- * wait until a retransmission can have arrived. Otherwise each lost datagram would be sent many times. The rules:
+ * The Java sender remembers one range: the one that it resent last. That sender ignores NAKs for that range for a while
+ * (its linger), and serves a NAK for any other range immediately. A receiver that requests several ranges must
+ * therefore wait until a retransmission can have arrived. Otherwise each lost datagram would be sent many times. The
+ * rules:
  *
  * - Each gap is requested after the configured delay. If frames have arrived out of order before, further gaps get some
  *   extra time, because most of them are filled without a NAK.
- * - Retransmissions arrive in the order of the NAKs. So when one arrives, those for earlier NAKs are lost and are
- *   requested again immediately, or after the extra time if frames arrive out of order.
+ * - Retransmissions arrive in the order of the NAKs. So when a retransmission arrives, the missing ones for earlier
+ *   NAKs are lost and are requested again immediately, or after the extra time if frames arrive out of order.
  * - The NAK for a single gap is repeated after the configured retry delay, then after twice that time, and so on. A
  *   sender that got the first NAK ignores the duplicate. Java Aeron repeats its one NAK at a constant delay. Here that
  *   would do harm: if NAKs arrive out of order, the sender remembers another range than the receiver expects, and
- *   serves each of them.
+ *   serves every duplicate.
  * - A gap whose repair takes longer than usual on this path is requested again. The interval doubles each time, up to
  *   the interval at which the Java sender would respond.
  * - The sender ignores a repeated NAK for the range that it resent last. So the receiver first sends a NAK for 32 bytes
@@ -57,7 +58,7 @@ export class WindowLossDetector implements ImageLossDetector {
   private scannedOffset = 0;
   /** The offset at which the last scan stopped because it reached the reserved position, or `NONE`. */
   private scanStopOffset = NONE;
-  /** The range of the last NAK. The sender ignores further NAKs for this range while it lingers. */
+  /** The range of the last NAK. The sender ignores further NAKs for this range until its linger time has passed. */
   private lastTermId = 0;
   private lastStart = NONE;
   private lastEnd = NONE;
@@ -193,8 +194,8 @@ export class WindowLossDetector implements ImageLossDetector {
 
   /**
    * The sender ignores NAKs for the range that it resent last. This method sends a short NAK for another range, so that
-   * the sender resets its linger and serves NAKs for the first range again. It does so only on a fast network, where a
-   * repair takes less time than waiting for the linger to expire.
+   * the sender resets its linger and serves NAKs for the first range again. The extra NAK is sent only on a fast
+   * network, where a repair takes less time than waiting for the linger to expire.
    *
    * @returns whether the NAK was accepted.
    */

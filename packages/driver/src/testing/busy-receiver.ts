@@ -26,8 +26,8 @@ export const PACKET_COUNT = 4;
 const FIRST_POSITION = new Int64Cell();
 export const PACKET_LENGTH = 128;
 /**
- * The offset of the first packet in the socket's memory. It is unaligned on purpose: real datagrams are adjacent in
- * memory, so most of them start at an address that is not a multiple of 8.
+ * The offset of the first packet in the socket's memory. The offset is unaligned on purpose: real datagrams are
+ * adjacent in memory, so most of them start at an address that is not a multiple of 8.
  */
 export const START = 12;
 

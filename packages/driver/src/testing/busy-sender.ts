@@ -110,8 +110,8 @@ export function busySender(channel: UdpChannel, termCount: number, flowControl?:
       position.set(start);
     },
     /**
-     * Runs one pass that sends, and one that has nothing to send. It first resets the sender's position. The sender
-     * notices that only at its next periodic check, so the clock is advanced to that check.
+     * Runs one pass that sends, and one that has nothing to send. This function first resets the sender's position. The
+     * sender notices the reset only at its next periodic check, so the clock is advanced to that check.
      */
     passes: () => {
       nowNs += IDLE_CHECK_INTERVAL_NS;

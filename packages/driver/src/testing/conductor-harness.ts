@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A conductor and its native-resource agent in a simulated world, driven manually. The test writes commands to the ring
- * buffer and reads events from the broadcast buffer, like a client. It also acts as sender and receiver. For tests.
+ * buffer and reads events from the broadcast buffer, like a client. The test also acts as sender and receiver. For
+ * tests.
  */
 
 import {
@@ -213,8 +214,8 @@ export class ConductorHarness {
   }
 
   /**
-   * Like `elapse`, but does not wait for the conductor to become idle. Use it while the ring buffer is blocked, because
-   * the conductor then never becomes idle.
+   * Like `elapse`, but does not wait for the conductor to become idle. Use this method while the ring buffer is
+   * blocked, because the conductor then never becomes idle.
    */
   elapseBlocked(durationMs: number): void {
     const stepMs = 250;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Replaces the sender and the receiver in tests of the conductor. It records the conductor's commands, and responds to
- * them unless `respondsAutomatically` is false. A test can also send any command to the conductor through it.
+ * them unless `respondsAutomatically` is false. A test can also send any command to the conductor through this object.
  */
 import type { SocketAddress } from '@aeron/core/internal';
 import type { ConductorCommand, ReceiverCommand, SenderCommand } from '../shared/agent-commands.ts';

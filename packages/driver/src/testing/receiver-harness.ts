@@ -85,7 +85,7 @@ export class ReceiverHarness {
   /** Commands from the receiver to the conductor that no test has taken yet. */
   readonly conductorCommands: ConductorCommand[] = [];
   readonly images: CreatedImage[] = [];
-  /** The options with which the conductor's stand-in creates images. If undefined, it creates no images. */
+  /** The options with which the conductor's stand-in creates images. If undefined, no images are created. */
   imageOptions: Partial<ReceiverImageSpec> | undefined = {};
   #imageCount = 0;
 

@@ -264,7 +264,7 @@ export class SenderHarness {
     return peer;
   }
 
-  /** Creates a publication with its log, like the conductor. The sender does not know it yet. */
+  /** Creates a publication with its log, like the conductor. The sender does not know the publication yet. */
   create(overrides: Partial<SenderPublicationSpec> = {}, start = { termCount: 0, termOffset: 0 }): ManualPublication {
     const index = this.#publicationCount++;
     const counterId = FIRST_COUNTER_ID + index * COUNTERS_PER_PUBLICATION;

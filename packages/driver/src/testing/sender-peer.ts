@@ -99,7 +99,7 @@ export class SenderPeer {
 
   /**
    * Sends ten SETUP frames. A receiver limits its feedback in proportion to the bytes that it has received, so these
-   * frames let it respond freely for a while.
+   * frames let the receiver respond freely for a while.
    */
   buildReplyCredit(): void {
     for (let i = 0; i < 10; i++) {

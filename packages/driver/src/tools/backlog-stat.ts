@@ -90,7 +90,9 @@ export interface ReceiverBacklog {
 export interface SubscriberBacklog {
   readonly registrationId: number;
   readonly position: bigint;
-  /** The publication whose log the subscriber reads, over IPC or as a spy. Undefined if it reads an image. */
+  /**
+   * The publication whose log the subscriber reads, over IPC or as a spy. Undefined if the subscriber reads an image.
+   */
   readonly publicationId: number | undefined;
   /**
    * How many bytes the subscriber is behind the highest received position, or behind the publication whose log it
@@ -167,8 +169,8 @@ function computeStreamBacklog(
 
 /**
  * Calculates the backlog of a subscriber. The subscriber's counter holds the registration id of the image or
- * publication that it reads. The publication is looked up by that id rather than by channel, because the two URIs can
- * differ.
+ * publication that the subscriber reads. The publication is looked up by that id rather than by channel, because the
+ * two URIs can differ.
  */
 function computeSubscriberBacklog(
   { stream, value, referenceId }: StreamCounter,

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** aeron-stat on a terminal: draws a frame at each interval, after each key press and when the terminal is resized. */
+/**
+ * aeron-stat on a terminal: redraws the screen at each interval, after each key press and when the terminal is resized.
+ */
 
 import { SystemCounterId } from '@aeron/codecs/internal';
 import type { CopiedCounter } from '../observe/counter-table.ts';

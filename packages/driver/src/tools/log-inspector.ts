@@ -234,7 +234,7 @@ function tailInfo({ metadata, termLength, initialTermId }: LogBuffers, index: nu
 
 /**
  * - `frame`: complete.
- * - `zeros`: no frame; the iteration continues after it.
+ * - `zeros`: no frame; the iteration continues after the zeros.
  * - `remaining`: no frame, or an incomplete one; the iteration ends.
  */
 export type FrameSlotKind = 'frame' | 'zeros' | 'rest';
@@ -275,7 +275,7 @@ export function* framesOf(term: AtomicBuffer, scanOverZeroes: boolean): Generato
 }
 
 /**
- * Rounds a frame length up to the frame alignment. It uses no bit masks, because they could turn a very large, corrupt
+ * Rounds a frame length up to the frame alignment. Bit masks are avoided, because they could turn a very large, corrupt
  * length into a negative number.
  */
 function alignedLength(frameLength: number): number {

@@ -37,7 +37,7 @@ export interface PositionCounter {
 export interface StreamPositions {
   readonly sessionId: number;
   readonly streamId: number;
-  /** The channel URI. Counters may truncate it, so this is the longest version in their keys and labels. */
+  /** The channel URI. Counters may truncate the URI, so this is the longest version in their keys and labels. */
   readonly channel: string;
   readonly positions: readonly PositionCounter[];
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The interface between the command line and the tools. A tool yields the text to print, so that it can be tested
- * without a process. It throws an AeronError if it fails.
+ * The interface between the command line and the tools. A tool yields the text to print, so that the tool can be tested
+ * without a process. A tool that fails throws an AeronError.
  */
 
 import { siblingDriverDirectories } from '@aeron/codecs/internal';

@@ -129,7 +129,7 @@ function checkedData({ name, encoding, maxLength }: Data, owner: string, value: 
 }
 
 /**
- * Emits `toObject` and `set`, which copy all fields into a plain object and back.
+ * Emits `toObject` and `set`, which copy all fields to and from a plain object.
  *
  * @param ownChecks further statements with which `toObject` checks the block.
  */
@@ -181,8 +181,8 @@ export function inputType(name: string, { isForUsers }: Schema): string {
 
 /**
  * Emits the methods `toObject` and `set`, from the lines that read, check and write each field. `toObject` applies the
- * checks of the setters, so that a service can always encode what it has accepted. This repository's internal schemas
- * have no such checks.
+ * checks of the setters, so that a service can always re-encode a message that it has decoded. This repository's
+ * internal schemas have no such checks.
  */
 export function plainMethods(
   name: string,

@@ -8,7 +8,7 @@ const FLOAT_CHECKS: Readonly<Record<string, string>> = { f32: 'checkFloat', f64:
 /**
  * Emits an expression that checks a single value or an array element, and evaluates to the value to write.
  *
- * @param owner an expression for the name of the message, group or composite, which errors mention.
+ * @param owner an expression for the name of the message, group or composite, for use in error messages.
  * @returns undefined for a field without checks.
  */
 export function checkedValue(
@@ -58,8 +58,9 @@ export function checkedElement(field: Field, owner: string): string {
 }
 
 /**
- * Emits the statements with which `toObject` checks a field of the variable `values`. They are the checks of the
- * field's setter. A composite checks its own members, and bytes, booleans and sets can't be out of range.
+ * Emits the statements with which `toObject` checks a field of the variable `values`. These are the same checks as in
+ * the field's setter. Some fields need none: a composite checks its own members, and bytes, booleans and sets can't be
+ * out of range.
  */
 export function receivedChecks(field: Field, owner: string): string[] {
   const { name, type, length, absent, flags } = field;
@@ -78,7 +79,7 @@ export function receivedChecks(field: Field, owner: string): string[] {
   return absent === 'undefined' && checks.length > 0 ? [`if (${value} !== undefined) {`, ...checks, '}'] : checks;
 }
 
-/** Emits an expression that masks out the flags that the message's schema version does not have yet. */
+/** Emits an expression that masks out the flags that were added after the message's schema version. */
 export function withoutNewerFlags({ type, flags, newerValues = [] }: Field, bits: string): string {
   if (flags === undefined || newerValues.length === 0) {
     return bits;

@@ -52,7 +52,7 @@ export function plainField(field: Field, schema: Schema): string {
 
 /**
  * Emits the properties of one field. `owner` is an expression for the name of the message, group or composite that
- * contains the field, which errors mention.
+ * contains the field. Error messages use that name.
  */
 export function fieldAccessors(field: Field, schema: Schema, owner: string): string[][] {
   const { name, type, offset, length } = field;
@@ -214,8 +214,8 @@ function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: strin
   ];
 }
 
-// Builds the expressions that read and write a single value. They convert between the encoded value and the type in the
-// API. They also include the null value, which is the encoded value that stands for "no value".
+// Builds the expressions that read and write a single value. The expressions convert between the encoded value and the
+// type in the API. They also include the null value, which is the encoded value that stands for "no value".
 
 /** Expressions for one value. */
 export interface Value {
@@ -229,7 +229,10 @@ export interface Value {
   readonly encode: (value: string) => string;
   /** Builds the statement that writes the encoded value. */
   readonly write: (wire: string) => string;
-  /** The null value as source text: `read` is compared with a value that was read, and `written` is written. */
+  /**
+   * The null value as source text, in two forms: `read` for comparing with a value that was read, and `written` for
+   * writing.
+   */
   readonly nullLiteral: { readonly read: string; readonly written: string };
 }
 
@@ -310,7 +313,7 @@ function nullLiteralsOf(type: SingleType, nullValue: string): Value['nullLiteral
 
 /**
  * Formats a number as source text that people can verify and that linters accept. A number beyond the safe integers is
- * written as a power of two, or else converted from a bigint.
+ * written as a power of two if possible, and otherwise converted from a bigint.
  */
 function numberLiteral(value: string): string {
   const number = Number(value);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Emits the class of a repeating group. It is one flyweight that moves from element to element. */
+/** Emits the class of a repeating group. A group is one flyweight that moves from element to element. */
 import { type Block, ENCODING_LENGTH, type Encoding, type Group } from '../model/model.ts';
 import { upperSnake } from '../model/names.ts';
 import { emitOffset, readHeader, readNumber, writeNumber } from '../model/numbers.ts';
@@ -26,7 +26,7 @@ const MAX_COUNT = 2 ** 31 - 1;
  * Emits the top-level snippets of a group: first those of its nested groups, then its own.
  *
  * @param outer the scope of the message or group that contains this group.
- * @param index the position of the group among the groups of `block`, which contains it.
+ * @param index the position of the group among the groups of `block`, the block that contains this group.
  */
 export function emitGroup(outer: Scope, block: Block, group: Group, index: number): string[][] {
   const name = groupName(outer.name, group);
@@ -56,7 +56,7 @@ function emitClass(group: Group, scope: Scope, hasTail: boolean, owner: string):
   return [`export class ${scope.name} {`, ...joinMembers(members), '}'];
 }
 
-/** Emits the fields of the group's flyweight, and the methods that point it at a group in a buffer. */
+/** Emits the fields of the group's flyweight, and the methods that point the flyweight at a group in a buffer. */
 function wrapMembers(group: Group, { schema }: Scope): string[][] {
   const { header } = group;
   return [
@@ -213,7 +213,7 @@ function endFunction(group: Group, scope: Scope): string[] {
     '}',
     'return end > limit ? -1 : end;',
   ];
-  // Reject an implausibly large count: elements can be 0 bytes long, so the message length does not bound it.
+  // Reject an implausibly large count: elements can be 0 bytes long, so the message length does not bound the count.
   const tooMany = ['if (count > 0xffff && count > limit - start) {', 'return -1;', '}'];
   const fixed = [`const end = start + ${header.length} + count * blockLength;`, 'return end > limit ? -1 : end;'];
   return body(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Emits the method `toJSON`, and the layout that tells it how to read the fields. */
+/** Emits the method `toJSON`, and the layout that tells `toJSON` how to read the fields. */
 
 import type { Block, Composite } from '../model/model.ts';
 import { blockLayout, compositeLayout, type LayoutTypes } from './layouts.ts';

@@ -159,7 +159,7 @@ function byteMethods({ name, schema }: Message): string[][] {
   ];
 }
 
-/** Emits statements that zero all bytes of a message header except its four standard numbers. */
+/** Emits statements that zero all bytes of a message header except its four standard fields. */
 function clearHeader({ header, isForUsers }: Schema): string[] {
   const used = [header.blockLength, header.templateId, header.schemaId, header.version]
     .filter(({ constant }) => constant === undefined)

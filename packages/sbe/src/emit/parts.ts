@@ -33,7 +33,7 @@ export function partsOf(block: Block): readonly Part[] {
   return [...block.groups, ...block.data];
 }
 
-/** Name of the class of a group's elements. `owner` is the name of the message or group that contains it. */
+/** Name of the class of a group's elements. `owner` is the name of the message or group that contains this group. */
 export function groupName(owner: string, group: Group): string {
   return group.className ?? `${owner}${capitalized(group.name)}`;
 }
@@ -85,8 +85,8 @@ export function returnStart(scope: Scope, block: Block, index: number, addend = 
 
 function returnEnd(scope: Scope, part: Part, addend: string): string[] {
   if (!isGroup(part)) {
-    // The offset is stored in a variable. It depends on all earlier data fields, so computing it twice would double the
-    // time with each further field.
+    // The offset is stored in a variable. The offset depends on all earlier data fields, so computing it twice would
+    // double the time with each further field.
     return [
       `const start = this.${part.name}Offset;`,
       `return start + ${dataLength(part, scope.schema, 'start')}${addend};`,
@@ -127,7 +127,10 @@ function emptyTails(block: Block, { schema, outerTail, versions }: Scope): Retur
   });
 }
 
-/** Emits the constants that hold the encoding of empty groups and data, one for each version in which it differs. */
+/**
+ * Emits the constants that hold the encoding of empty groups and data, one for each version in which that encoding
+ * differs.
+ */
 export function emptyTailConstants(block: Block, scope: Scope, of: string): string[] {
   const { earlier, current } = emptyTails(block, scope);
   return withDocComment(`The empty groups and data behind the fixed fields of ${of}.`, [

@@ -21,14 +21,18 @@ export function blockLengthIn({ blockLength, history }: Block, version: number):
   return history?.earlierLengths.find(({ beforeVersion }) => version < beforeVersion)?.blockLength ?? blockLength;
 }
 
-/** Source text that applies to all versions below `beforeVersion`, down to the previous variant. */
+/**
+ * Source text that applies to the versions below `beforeVersion`, starting at the `beforeVersion` of the previous
+ * variant.
+ */
 interface Variant {
   readonly beforeVersion: number;
   readonly text: string;
 }
 
 /**
- * Computes source text for each version. Returns the current text, and each earlier text that differs from the next.
+ * Computes source text for each version. Returns the current text, and each earlier version's text that differs from
+ * the text of the following version.
  */
 export function variantsOf(
   versions: readonly number[],
@@ -84,7 +88,7 @@ export function writableCheck(message: Message): string {
   return `checkWritableVersion('${name}', version, SCHEMA_VERSION${oldest});`;
 }
 
-/** Emits the statement that rejects a received message whose header has a version in which it did not exist yet. */
+/** Emits the statement that rejects a received message whose header names a version older than the message type. */
 export function existenceCheck({ name, schema, sinceVersion }: Message): string[] {
   return sinceVersion === 0 || schema.header.version.constant !== undefined
     ? []

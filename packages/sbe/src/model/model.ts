@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * An SBE schema with every type and offset resolved. Both front ends (schema files, and the tables of this repository)
- * produce it, and the emitter reads only this. An SBE message is a header, a block of fixed fields, repeating groups,
- * and variable-length data, in that order.
+ * produce this model, and the emitter reads nothing else. An SBE message is a header, a block of fixed fields,
+ * repeating groups, and variable-length data, in that order.
  */
 
 /** Encodings of numbers. */
@@ -61,8 +61,8 @@ export interface Range {
   readonly min: string;
   readonly max: string;
   /**
-   * The value that means "no value". A required member of a composite also has one, which is written when the whole
-   * composite is omitted.
+   * The value that means "no value". A required member of a composite also has a null value, which is written when the
+   * whole composite is omitted.
    */
   readonly nullValue: string;
 }
@@ -92,7 +92,7 @@ export interface Field {
   readonly range?: Range | undefined;
   /** Name of the set, if the number consists of flags. */
   readonly flags?: string | undefined;
-  /** The values of its enumeration, or the flags of its set, that not all versions have. */
+  /** The enumeration values or set flags of this field that some schema versions do not have. */
   readonly newerValues?: readonly NewerValue[] | undefined;
 }
 
@@ -185,7 +185,7 @@ export interface MessageHeader {
 
 /** What all messages of a schema share. */
 export interface Schema {
-  /** The schema's name in PascalCase. Generated names that belong to the whole schema start with it. */
+  /** The schema's name in PascalCase. Generated names that belong to the whole schema start with this name. */
   readonly name: string;
   readonly id: number;
   readonly version: number;
@@ -195,8 +195,8 @@ export interface Schema {
   readonly isLittleEndian: boolean;
   /**
    * Whether the generated messages have `toJSON`, `encode` and `decode`, can write earlier versions, and clear their
-   * unused bytes. This is false for this repository's internal schemas. Their code must stay small, because every
-   * server loads it. Their unused bytes must not be cleared, because some files store other data there.
+   * unused bytes. This is false for this repository's internal schemas. The code of those schemas must stay small,
+   * because every server loads it. Their unused bytes must not be cleared, because some files store other data there.
    */
   readonly isForUsers: boolean;
   readonly header: MessageHeader;
@@ -245,8 +245,8 @@ export interface Message extends Block, Named {
   readonly sinceVersion: number;
   readonly doc: string;
   /**
-   * Whether to emit constants for the offsets of the fields. Code needs them if it also accesses the fields with atomic
-   * or ordered operations.
+   * Whether to emit constants for the offsets of the fields. The constants are needed by code that also accesses the
+   * fields with atomic or ordered operations.
    */
   readonly withOffsets: boolean;
 }

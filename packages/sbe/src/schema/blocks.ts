@@ -61,7 +61,7 @@ export function readBlock(
       data.push(readData(child, types, names, addedIn));
     } else {
       // Apply the `offset` attribute even for a constant. A constant takes no space, but the following fields start at
-      // its offset.
+      // the constant's offset.
       end = fieldOffsetOf(child, end);
       const member = readField(child, types, names, addedIn, end);
       const length = member !== undefined && 'length' in member ? member.length : 0;

@@ -149,7 +149,10 @@ function ownText({ children }: XmlElement): string {
   return children.map((child) => (child instanceof XmlText ? child.text : '')).join('');
 }
 
-/** Converts the XML nodes of one file to elements. It visits them in document order, and counts lines as it goes. */
+/**
+ * Converts the XML nodes of one file to elements. The reader visits the nodes in document order, and counts lines as it
+ * goes.
+ */
 class FileReader {
   readonly #file: SchemaFile;
   readonly #readInclude: ReadInclude;

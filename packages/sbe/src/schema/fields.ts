@@ -13,7 +13,7 @@ export interface ResolvedType {
   readonly isOptional?: boolean;
   /** The allowed values. Undefined for a composite. */
   readonly range?: Range;
-  /** The null value that a <type> declares. As in sbe-tool, it applies only to optional fields. */
+  /** The null value that a <type> declares. As in sbe-tool, this value applies only to optional fields. */
   readonly optionalNull?: string | undefined;
   /** Name of the set. */
   readonly flags?: string;

@@ -35,7 +35,7 @@ export function headerNumber(
 }
 
 /**
- * Checks that a value of the element, such as its id, fits into a number of the header.
+ * Checks that a value of the element, such as its id, fits into a field of the header.
  *
  * @throws SchemaError if the value is too large for that number's encoding.
  */

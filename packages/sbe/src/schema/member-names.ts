@@ -35,8 +35,8 @@ export class MemberNames {
   readonly #fields = new Set<string>();
 
   /**
-   * Returns the property name for a field. It is the field's name in the schema with a lower-case first letter. If that
-   * name is taken, `_` is appended.
+   * Returns the property name for a field. That is the field's name in the schema with a lower-case first letter. If
+   * that name is taken, `_` is appended.
    *
    * @param suffixes the name suffixes of the field's additional properties, whose names must be free too.
    */

@@ -56,8 +56,8 @@ export function readSchema(
 }
 
 /**
- * Collects the elements with these tags. It also looks into nested copies of the enclosing element, because an included
- * file may repeat that element.
+ * Collects the elements with these tags. The search also looks into nested copies of the enclosing element, because an
+ * included file may repeat that element.
  */
 function unwrap(element: Element, tags: readonly string[], warn: Warn): Element[] {
   return tags.includes(element.tag)

@@ -63,7 +63,8 @@ export class Types {
   }
 
   /**
-   * Reserves the names of top-level types, so that they win over nested types, and resolves all enumerations and sets.
+   * Reserves the names of top-level types, so that they take precedence over the names of nested types, and resolves
+   * all enumerations and sets.
    */
   declare(): void {
     for (const element of this.#byName.values()) {
@@ -102,7 +103,7 @@ export class Types {
     return this.#byName.get(name)?.integer('sinceVersion', 0) ?? 0;
   }
 
-  /** Returns the composite type with this name. It is used to look up the types of headers and variable-length data. */
+  /** Returns the composite type with this name. This method looks up the types of headers and variable-length data. */
   composite(name: string, referrer: Element): Element {
     const element = this.#byName.get(name);
     if (element?.tag !== 'composite') {
@@ -289,7 +290,7 @@ export class Types {
       encoding === 'u64'
         ? { kind: 'bigint', encoding, withNumber: false }
         : { kind: 'number', encoding, withExact: false };
-    // A u32 set also accepts negative numbers, because the operator `|` gives one if bit 31 is set.
+    // A u32 set also accepts negative numbers, because the operator `|` gives a negative number if bit 31 is set.
     const range = { min: encoding === 'u32' ? limitsOf('i32').min : '0', max: limitsOf(encoding).max, nullValue: '0' };
     const maskOf = (child: Element): string => `${2n ** BigInt(flagOf(child, length * 8).bit)}`;
     const doc = `${element.doc} Flags of ${named.name}.`.trim();
@@ -346,7 +347,7 @@ const DECLARED = {
   group: (name: string) => [name, `${name}Fields`, `${upperSnake(name)}_EMPTY_TAIL`],
 };
 
-/** Assigns unique names. If two definitions want the same name, the first one gets it unchanged. */
+/** Assigns unique names. If two definitions want the same name, the first one gets the name unchanged. */
 class TypeNames {
   readonly #identifiers: Set<string>;
   readonly #modules: Set<string>;
@@ -357,8 +358,8 @@ class TypeNames {
   }
 
   /**
-   * Reserves and returns `wanted` with a capital first letter. If that name is taken, `prefix` is put in front. If it
-   * is still taken, `_` is appended.
+   * Reserves and returns `wanted` with a capital first letter. If that name is taken, `prefix` is put in front. If the
+   * result is taken too, `_` is appended.
    */
   identifier(kind: keyof typeof DECLARED, wanted: string, prefix = ''): string {
     const isTaken = (name: string): boolean => DECLARED[kind](name).some((one) => this.#identifiers.has(one));

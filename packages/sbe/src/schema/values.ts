@@ -98,7 +98,8 @@ export function declaredNull(element: Element, { encoding }: Primitive, warn: Wa
     return undefined;
   }
   if (encoding === 'char' && text === '0') {
-    // Schemas of the CME exchange use "0" for the byte 0, but sbe-tool reads it as the digit (its issues 917 and 958).
+    // Schemas of the CME exchange use "0" for the byte 0, but sbe-tool reads "0" as the digit character (sbe-tool
+    // issues 917 and 958).
     warn(
       element.error(
         'has nullValue="0", which is taken as the byte 0; sbe-tool takes it as the digit',

@@ -70,7 +70,9 @@ export function historyOf(
   return { earlierLengths, breakingChanges };
 }
 
-/** A `<group>` or a `<data>` element. `sinceVersion` is 0 if it is as old as the message or group around it. */
+/**
+ * A `<group>` or a `<data>` element. `sinceVersion` is 0 if the element is as old as the enclosing message or group.
+ */
 export interface VersionedPart {
   readonly element: Element;
   readonly sinceVersion: number;
@@ -78,7 +80,7 @@ export interface VersionedPart {
 
 /**
  * Warns about each new group or data element that an old reader can't skip. SBE 1.0 gives a reader the length of the
- * fixed fields only, so it mistakes an unknown part for whatever it expects next.
+ * fixed fields only, so the reader mistakes an unknown part for whatever it expects next.
  */
 export function warnAboutNewParts(block: Element, parts: readonly VersionedPart[], warn: Warn): void {
   for (const [index, { element, sinceVersion }] of parts.entries()) {

@@ -90,7 +90,9 @@ function link(column: Map<string, ProcessNode>, identity: Identity, added: Link)
   column.set(identity.key, node);
 }
 
-/** If there are too many processes, merges the surplus into one box. Those with problems are merged last. */
+/**
+ * If there are too many processes, merges the surplus into one box. Processes with problems are the last to be merged.
+ */
 function collapseSurplus(processes: ProcessNode[]): ProcessNode[] {
   if (processes.length <= MAX_PROCESSES) {
     return processes;

@@ -226,7 +226,7 @@ export class TimeSeries {
 const SPANS_MAX = 5000;
 /**
  * If a member's phase changed between samples that are further apart than this, the timeline shows a gap, because the
- * time of the change is unknown. Samples are that rare only while no page is open.
+ * time of the change is unknown. Samples are that far apart only while no page is open.
  */
 const UNOBSERVED_MS = 10_000;
 

@@ -12,7 +12,7 @@ export class RemoteView {
   readonly machine: string;
   /** The drivers from the remote view's last response. */
   drivers: readonly DriverState[] = [];
-  /** Why the last request failed. It never contains the token. */
+  /** Why the last request failed. The text never contains the token. */
   problem: string | undefined;
   readonly #id: string;
   readonly #url: URL;

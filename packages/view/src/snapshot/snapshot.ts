@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Everything that the page shows. The server sends it, and a snapshot file holds it. */
+/** Everything that the page shows. The server sends this data, and a snapshot file stores the same data. */
 import {
   type Cluster,
   type DriverState,
@@ -55,8 +55,8 @@ export function phaseOf({ status }: DriverState, { moduleState, electionState, r
 /**
  * The ids of the members that are down, including those that left no files on any machine of this view.
  *
- * If a leader is visible, these are its unreachable followers. Otherwise they are the members that appear in the
- * timeline. Members that are running now are excluded.
+ * If a leader is visible, the result is the leader's unreachable followers. Otherwise it is the members that appear in
+ * the timeline. Members that are running now are excluded.
  *
  * @param cluster undefined if all its members are gone.
  * @param spans the timeline of that cluster.
