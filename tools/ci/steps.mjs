@@ -17,7 +17,7 @@ const LONG_SCENARIOS = [
   'diagnoses',
   'gateways',
   'memory',
-  'rights',
+  'permissions',
   'service-releases',
   'settings',
   'storage',

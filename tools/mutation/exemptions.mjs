@@ -306,7 +306,7 @@ const CONSENSUS = {
       within: 'assessDisk',
       from: 'false',
       to: 'true',
-      reason: 'The row WHOLE always applies, so this line is never reached.',
+      reason: 'The row INTACT always applies, so this line is never reached.',
     },
     {
       within: 'differingTerms',
@@ -318,7 +318,7 @@ const CONSENSUS = {
       within: 'assessDisk',
       from: "assert(false, 'the last row always applies')",
       to: 'undefined',
-      reason: 'The row WHOLE always applies, so this line is never reached.',
+      reason: 'The row INTACT always applies, so this line is never reached.',
     },
   ],
   'plan-start.ts': [
