@@ -117,6 +117,18 @@ it.each([
   }),
 );
 
+it('rejects the old build if it still has the version setting of the new one', () =>
+  simulate(divergingOptions, async (cluster) => {
+    await send(await cluster.connect(), 'on', 'add');
+    restartAll(cluster, { ...older, appVersion: newer.appVersion });
+    const hasStopped = ({ failure }: SimulatedNode) => /not the build that wrote the log/.test(failure?.message ?? '');
+    await cluster.until(() => cluster.nodes.filter(hasStopped).length >= 2);
+    await cluster.throughout(10_000, () => expect(cluster.leader?.id).toBeUndefined());
+    restartAll(cluster, newer);
+    await cluster.awaitLeader();
+    expect(await send(await cluster.connect(), 'get')).toBe(10);
+  }));
+
 it('acknowledges the feature flag only when its marker is committed, however long that takes', () =>
   simulate(options, async (cluster) => {
     const client = await cluster.connect();

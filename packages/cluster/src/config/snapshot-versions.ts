@@ -151,3 +151,21 @@ export function requireSnapshotOfReader(
     );
   }
 }
+
+/**
+ * Detects an older build that runs with the newer build's version setting: the version that raised `minReaderVersion`
+ * declares it as a function, so a build of that version must have one.
+ *
+ * @throws AeronError CLUSTER_APP_VERSION.
+ */
+export function requireSameBuild(rise: VersionRise, owner: SnapshotOwner, reader: SnapshotReader): void {
+  const { appVersion, acceptedSnapshotVersion = 0 } = reader;
+  const hasFunction = typeof owner.minReaderVersion === 'function';
+  if (rise.appVersion === appVersion && !hasFunction && rise.appVersion > acceptedSnapshotVersion) {
+    const details = withFields`appVersion=${formatVersion(appVersion)} logPosition=${rise.logPosition}`;
+    throw new AeronError(
+      'CLUSTER_APP_VERSION',
+      withFields`the deployed service is not the build that wrote the log under this version, because it has no minReaderVersion function: ${details}. Start the newer build again. In a rollback, also reset aeron.cluster.app.version`,
+    );
+  }
+}

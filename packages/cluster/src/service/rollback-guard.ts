@@ -8,6 +8,7 @@ import type { Clock, ComponentLogger } from '@aeron/core/internal';
 import {
   declaredVersions,
   requireReplayable,
+  requireSameBuild,
   requireSnapshotOfReader,
   type SnapshotReader,
   type VersionRise,
@@ -22,7 +23,7 @@ import type { ServiceIoObserver } from './service-io-observer.ts';
 
 interface GuardDependencies {
   readonly service: ClusteredService;
-  readonly config: SnapshotReader & { readonly serviceId: number };
+  readonly config: SnapshotReader & { readonly serviceId: number; readonly acceptsChangedCode: boolean };
   readonly state: ServiceLogState;
   readonly link: ModuleLink;
   readonly sessions: ClientSessions;
@@ -102,8 +103,11 @@ export class RollbackGuard {
 
   /** Applies the marker of any service. @throws AeronError CLUSTER_APP_VERSION if this service must not continue. */
   onMarker(marker: VersionRise & { readonly serviceId: number }): void {
-    const { clock, config, logger, sessions } = this.#dependencies;
+    const { clock, config, logger, service, sessions } = this.#dependencies;
     requireReplayable(marker, config, logger);
+    if (marker.serviceId === config.serviceId && !config.acceptsChangedCode) {
+      requireSameBuild(marker, service, config);
+    }
     if (this.#snapshot !== undefined) {
       requireSnapshotOfReader(this.#snapshot, marker, config);
     }
