@@ -120,7 +120,7 @@ const EXPECTED_PAGES = {
   serialization: '/guides/aeron/sbe',
   'server-sent events': '/guides/topics/gateway',
   'slow consumer': '/guides/aeron/fan-out',
-  snapshot: '/concepts/cluster',
+  snapshot: '/reference/CLUSTER',
   'split brain': '/concepts/cluster',
   'stale reads': '/guides/typed/operating',
   'state machine': '/concepts/cluster',
