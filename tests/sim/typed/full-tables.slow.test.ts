@@ -39,7 +39,9 @@ it('at the limit only growing fails, on each member and after a snapshot, until 
     const count = await fill(client.put, 'a');
     expect(count).toBe(22);
     await expect(client.plan(TEXT)).rejects.toMatchObject(full);
-    await cluster.until(() => cluster.nodes.every(({ errors }) => /near: name=tableMemoryBytes/.test(errors.join())));
+    await cluster.until(() =>
+      cluster.nodes.every(({ errors }) => /approaching a service limit: name=tableMemoryBytes/.test(errors.join())),
+    );
     await client.put(['a0', TEXT.toUpperCase()]);
     expect([await client.has('a1'), await client.drop('a1')]).toEqual([true, true]);
     await client.cancel(timerId);
