@@ -76,7 +76,7 @@ export class Program {
   /** The exit code and the start of its standard error. */
   errorOutput(): string {
     const end = this.#child.process.signalCode ?? this.#child.process.exitCode;
-    // Without the directory, because the message is stored in results for other people.
+    // Omits the local directory, because this message is stored in the published results.
     const words = this.#child.process.spawnargs
       .filter((word) => !word.startsWith('directory='))
       .slice(-WORDS_SHOWN)

@@ -46,8 +46,8 @@ export const COLD_START = {
 
 /** The names of the rows that are compared with JetStream and etcd, by their values. */
 export const LIFE_CYCLE = {
-  firstResponseMs: 'first answer of three new members',
-  startCpuMs: 'processor time of a member until then',
+  firstResponseMs: 'first response of three new members',
+  startCpuMs: 'CPU time of a member until then',
   restartGapMs: 'longest gap: the leader restarts',
   killGapMs: 'longest gap: the leader is killed',
 };

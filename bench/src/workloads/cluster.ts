@@ -111,7 +111,9 @@ const IN_MEMORY: Setup = {
 function onDisk(id: string, name: string, setup: Omit<Setup, 'isOnDisk'>, targets = {}): Workload {
   return {
     group: 'Cluster',
-    metrics: [{ id, name: `answered messages, on a disk, ${name}`, unit: 'k msg/s', isHigherBetter: true, targets }],
+    metrics: [
+      { id, name: `acknowledged messages, on a disk, ${name}`, unit: 'k msg/s', isHigherBetter: true, targets },
+    ],
     run: async (stage) => {
       const result = await runClient(stage, { ...setup, isOnDisk: true }, 'rate');
       return { [id]: namedValue(result, 'rate') / 1e3 };

@@ -115,7 +115,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   BACKUP_NO_SOURCE: 'No member is currently sending the log to this backup.',
 
   // A service.
-  SERVICE_STALLED: 'A service exceeded its time limit for one log entry. It may still finish.',
+  SERVICE_STALLED: 'A service exceeded the timeout for one log entry. It may still finish.',
   SERVICE_LAGGING: 'A service has not applied entries that were committed seconds ago.',
   SNAPSHOT_VERSION_OVERRIDDEN:
     'A member is loading a snapshot or replaying a log that requires a newer service version, because `aeron.cluster.accept.snapshot.version` allows it.',

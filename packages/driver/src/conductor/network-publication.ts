@@ -123,7 +123,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
 
   /**
    * Whether lingering is over. A pending request for a delivery receipt extends the linger time, because the sender
-   * must still answer that request.
+   * must still respond to that request.
    */
   protected override isLingerOver(nowNs: number): boolean {
     if (!this.isRevoked && new Receipts(this.log.metadata).requestCount !== this.#shared.completedRequestCount) {

@@ -15,7 +15,7 @@ import {
 } from './untethered-timeouts.ts';
 
 /**
- * Whether the receiver is one of a group whose members may all lose the same data. `infer` derives the answer from the
+ * Whether the receiver is one of a group whose members may all lose the same data. `infer` derives the value from the
  * channel.
  */
 export type GroupConsideration = DriverConfig['receiverGroupConsideration'];

@@ -5,7 +5,7 @@ import { type Context, createContext, Script } from 'node:vm';
 import { NS_PER_MS } from '../time-units.ts';
 
 /**
- * A timeout is final if the run used at least this fraction of the time limit as CPU time. Otherwise the run is
+ * A timeout is final if the run used at least this fraction of the timeout as CPU time. Otherwise the run is
  * retried.
  */
 const MIN_CPU_FRACTION = 1 / 2;
