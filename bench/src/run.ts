@@ -9,8 +9,8 @@ import { type Contender, OURS, ours, withOurProgram } from './contenders/contend
 import { missingPeer, type PeerName, runPeer } from './contenders/peers.ts';
 import type { Values } from './contenders/program.ts';
 import type { Samples } from './report/samples.ts';
+import { createFixture } from './workloads/fixture.ts';
 import type { Scale } from './workloads/scale.ts';
-import { createFixture } from './workloads/stage.ts';
 import type { Variant, Workload } from './workloads/workload.ts';
 
 export interface RunPlan {

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import ts from 'typescript';
-import { programOf } from '../support/our-exports.ts';
+import { programOf } from '../support/public-exports.ts';
 
 const ROOT = join(__dirname, '../..');
 const PACKAGES = join(ROOT, 'packages');

@@ -31,7 +31,7 @@ export async function expectToSurvivePauses(
 ): Promise<void> {
   const args = [start, 'pause', fixture.createDirectory(), String(await freePorts()), String(pauseMs)];
   const env = { ...process.env, ...environmentOf(properties), START_PROPERTIES: JSON.stringify(properties) };
-  const program = fixture.start(join(PROGRAMS, 'ending.mjs'), args, { env });
+  const program = fixture.start(join(PROGRAMS, 'exit-without-close.mjs'), args, { env });
   await until(
     () => !program.isRunning || isStopped(program.pid),
     () => `the stop: ${program.stderr}`,

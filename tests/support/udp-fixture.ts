@@ -50,7 +50,7 @@ const SETTINGS: DriverSettings = {
 };
 
 export class UdpFixture {
-  readonly stage = new SystemFixture();
+  readonly system = new SystemFixture();
   readonly #options: UdpFixtureOptions;
   readonly #hosts: readonly Host[];
   #peers: readonly Peer[] = [];
@@ -83,10 +83,10 @@ export class UdpFixture {
   }
 
   /** Adds a driver with its client. @param settings added to those of the fixture. */
-  async peer(hostIndex: number, settings: DriverSettings = {}, directory = this.stage.newDirectory()): Promise<Peer> {
+  async peer(hostIndex: number, settings: DriverSettings = {}, directory = this.system.newDirectory()): Promise<Peer> {
     const { address, command } = present(this.#hosts[hostIndex]);
     const driver = await this.#startDriver(directory, settings, command);
-    return { directory, driver, client: await this.stage.startClient(directory), address };
+    return { directory, driver, client: await this.system.startClient(directory), address };
   }
 
   /** A stream id that no other flow uses. The next one is free, too. */
@@ -102,7 +102,7 @@ export class UdpFixture {
   }
 
   close(): Promise<void> {
-    return this.stage.close();
+    return this.system.close();
   }
 
   #startDriver(directory: string, settings: DriverSettings, command: readonly string[]): Promise<Child> {
@@ -114,8 +114,8 @@ export class UdpFixture {
       ...settings,
     };
     return threadingMode === 'INVOKER'
-      ? this.stage.startInvokedDriver(directory, all)
-      : this.stage.startDriver(directory, { ...all, 'aeron.threading.mode': threadingMode }, { command });
+      ? this.system.startInvokedDriver(directory, all)
+      : this.system.startDriver(directory, { ...all, 'aeron.threading.mode': threadingMode }, { command });
   }
 }
 

@@ -60,7 +60,7 @@ export function testKilledDrivers(threadingMode: 'SHARED' | 'DEDICATED'): void {
     await flow.images(found, 1);
     await flow.transfer([publication], [found, kept]);
     expect(await near.client.call('status')).toMatchObject({ isClosed: false, errors: [] });
-    expect(fixture.stage.view(near.directory).system('ERRORS')).toBe(0);
+    expect(fixture.system.view(near.directory).system('ERRORS')).toBe(0);
   });
 
   it('a sender that is killed and replaced creates a new image; the old one ends complete', async () => {
@@ -85,7 +85,7 @@ export function testKilledDrivers(threadingMode: 'SHARED' | 'DEDICATED'): void {
       1: publication.count,
       2: successor.count,
     });
-    expect(fixture.stage.view(far.directory).system('ERRORS')).toBe(0);
+    expect(fixture.system.view(far.directory).system('ERRORS')).toBe(0);
   });
 
   it('a receiver that is suspended until its connection times out connects again, and gets all later messages', async () => {

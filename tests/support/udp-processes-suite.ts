@@ -96,7 +96,7 @@ function testCell(cell: Cell): void {
   it.each(flows)('%s', (name) => running.get(name));
 
   it('has repaired losses, if there were any', () => {
-    const counts = fixture.peers.map(({ directory }) => fixture.stage.view(directory));
+    const counts = fixture.peers.map(({ directory }) => fixture.system.view(directory));
     const sum = (name: 'NAK_MESSAGES_SENT' | 'NAK_MESSAGES_RECEIVED' | 'RETRANSMITS_SENT'): number =>
       counts.reduce((total, view) => total + view.system(name), 0);
     const repairs = [sum('NAK_MESSAGES_SENT'), sum('NAK_MESSAGES_RECEIVED'), sum('RETRANSMITS_SENT')];
@@ -105,7 +105,7 @@ function testCell(cell: Cell): void {
 
   it('releases all resources, counts errors correctly, and shuts down', async () => {
     for (const { client, directory, driver } of fixture.peers) {
-      const view = fixture.stage.view(directory);
+      const view = fixture.system.view(directory);
       await until(
         () => view.counters().every(({ typeId }) => typeId === CLIENT_HEARTBEAT_TYPE_ID),
         () => `counters are left: ${JSON.stringify(view.counters())}`,

@@ -5,8 +5,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { servingPid } from '../support/driver-view.ts';
-import { expectToSurviveRestarts, itWithMounts, withMounts } from '../support/own-mounts.ts';
 import { freePorts } from '../support/ports.ts';
+import { expectToSurviveRestarts, itWithMounts, withMounts } from '../support/private-mounts.ts';
 import { itUnless } from '../support/skips.ts';
 import { describeOnLinux, type Start } from '../support/starts.ts';
 import { PROGRAMS, type SystemFixture, withFixture } from '../support/system-fixture.ts';
@@ -16,7 +16,7 @@ import { variants } from '../support/variants.ts';
 
 jest.setTimeout(120_000);
 
-const ENDING = join(PROGRAMS, 'ending.mjs');
+const ENDING = join(PROGRAMS, 'exit-without-close.mjs');
 
 /** Starts a program that stays. */
 async function started(fixture: SystemFixture, start: Start, directory: string, command: string[] = []) {

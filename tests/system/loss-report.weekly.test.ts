@@ -44,7 +44,7 @@ describe('a loss report that is full', () => {
       'aeron.ReceiveChannelEndpoint.supplier': 'debug',
       'aeron.debug.receive.data.loss.rate': '0.1',
     });
-    view = fixture.stage.view(far.directory);
+    view = fixture.system.view(far.directory);
     unknownPeer = await RawPeer.open();
   });
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { expectToSurviveRestarts, itWithMounts } from '../support/own-mounts.ts';
+import { expectToSurviveRestarts, itWithMounts } from '../support/private-mounts.ts';
 import { withFixture } from '../support/system-fixture.ts';
 import { useShippedTimeouts } from '../support/timeouts.ts';
 

@@ -96,7 +96,7 @@ class Attack {
     const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
     const [subscription, publication] = [await flow.subscription(peer, channel), await flow.publication(peer, channel)];
     await flow.connected([publication], [subscription]);
-    const view = fixture.stage.view(peer.directory);
+    const view = fixture.system.view(peer.directory);
     const parts = { scene: fixture, peer, view, attacker: await RawPeer.open(attackerPort) };
     return new Attack(parts, () => flow.transfer([publication], [subscription], 40));
   }

@@ -74,7 +74,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     await new Promise((resolve) => setTimeout(resolve, 300));
     namespaces.setLink('far', 'up');
     await Promise.all(carrying);
-    expect(fixture.stage.view(fixture.near.directory).system('RETRANSMITS_SENT')).toBeGreaterThan(0);
+    expect(fixture.system.view(fixture.near.directory).system('RETRANSMITS_SENT')).toBeGreaterThan(0);
   });
 
   it.each(variants<Side>(['near', 'far'], (side) => side === 'near'))(
@@ -128,7 +128,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     // Until then flow control waits for it, as in Java Aeron.
     await near.client.call('removeDestination', unreachable);
     await flow.transfer([publication], [subscription]);
-    expect(fixture.stage.view(far.directory).system('ERRORS')).toBe(0);
+    expect(fixture.system.view(far.directory).system('ERRORS')).toBe(0);
   });
 
   it('deliver all data over a slow link whose queue drops datagrams @weekly', async () => {
@@ -139,7 +139,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     const subscription = await flow.subscription(fixture.far, channel);
     const publication = await flow.publication(fixture.near, channel);
     await flow.connected([publication], [subscription]);
-    const view = fixture.stage.view(fixture.near.directory);
+    const view = fixture.system.view(fixture.near.directory);
     // It drops all but three datagrams of what comes in a burst, so that frames arrive one by one while the conductor
     // looks for them; but a driver that has to wait for the CPU may send no more than that at first.
     await until(async () => {
@@ -164,7 +164,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
         await flow.transfer([publication], [subscription], 500);
         await flow.closeAll();
       }
-      expect(fixture.stage.view(fixture.near.directory).system('RETRANSMITS_SENT')).toBeGreaterThan(0);
+      expect(fixture.system.view(fixture.near.directory).system('RETRANSMITS_SENT')).toBeGreaterThan(0);
     },
   );
 });

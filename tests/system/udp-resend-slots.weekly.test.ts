@@ -34,7 +34,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
   it('each NAK without a free slot is counted', async () => {
     const near = await fixture.peer(0, { [LINGER]: '3s' });
     const far = await fixture.peer(1);
-    const view = fixture.stage.view(near.directory);
+    const view = fixture.system.view(near.directory);
     const [slots, gaps] = [3, 10];
     const port = await freePort();
     const channel = `aeron:udp?endpoint=${DATA_GROUP}:${port}|interface=localhost`;
@@ -73,7 +73,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
     const near = await fixture.peer(0);
     const losing = { 'aeron.ReceiveChannelEndpoint.supplier': 'debug', 'aeron.debug.receive.data.loss.rate': '0.2' };
     const peers = [await fixture.peer(1, losing), await fixture.peer(2, losing)];
-    const view = fixture.stage.view(near.directory);
+    const view = fixture.system.view(near.directory);
     const flow = new Flow(fixture);
     const channel = `aeron:udp?endpoint=${DATA_GROUP}:${await freePort()}|interface=localhost`;
     const subscriptions = await Promise.all(peers.map((peer) => flow.subscription(peer, `${channel}|rcv-wnd=16k`)));

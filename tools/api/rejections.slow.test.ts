@@ -2,7 +2,7 @@
 /** Types do not show how a promise can fail, so the docstring of each public asynchronous call must. */
 import { join, relative } from 'node:path';
 import ts from 'typescript';
-import { isPublic, programOf } from '../../tests/support/our-exports.ts';
+import { isPublic, programOf } from '../../tests/support/public-exports.ts';
 import { readPackages } from '../bootstrap/packages.cjs';
 
 const ROOT = join(__dirname, '..', '..');

@@ -11,7 +11,7 @@ import { readPackages } from '../bootstrap/packages.cjs';
 const ROOT = join(__dirname, '..', '..');
 /** Only these directories are followed. All else of a package would read almost any name. */
 const TOOL_CODE =
-  /[\\/](bin|tools?|points)[\\/]|[\\/](internal-)?tool\.ts$|health-settings|retention-plan|aeron-view\.ts/;
+  /[\\/](bin|tools?|restore-points)[\\/]|[\\/](internal-)?tool\.ts$|health-settings|retention-plan|aeron-view\.ts/;
 /** What holds the values of options. */
 const HOLDER = /settings|options|given|call\b|context|flags|resolve|config|rules|limits/i;
 /** The names under which a program passes a setting on to its commands. */

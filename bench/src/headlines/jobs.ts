@@ -6,8 +6,8 @@ import type { JavaPrograms } from '../java/maven.ts';
 import { touchMemory } from '../run.ts';
 import { WORKLOADS } from '../workloads/all.ts';
 import { syncedCluster } from '../workloads/cluster.ts';
+import { createFixture } from '../workloads/fixture.ts';
 import { FULL, QUICK, type Scale } from '../workloads/scale.ts';
-import { createFixture } from '../workloads/stage.ts';
 import type { Workload } from '../workloads/workload.ts';
 
 export interface Durations extends Scale {

@@ -13,7 +13,7 @@ import { startJavaCalls } from './tail/java-calls.ts';
 import { CALL_LENGTH, measureTail } from './tail/offered-rates.ts';
 import { timePacedCalls } from './tail/paced-calls.ts';
 import { type OpenLog, startJetStream, startOurs } from './topics/logs.ts';
-import { BACKLOG_COUNT, IN_FLIGHT, MESSAGE_LENGTH, publishWhile, rateOf } from './topics/rates.ts';
+import { BACKLOG_COUNT, IN_FLIGHT, MESSAGE_LENGTH, publishWhile, rateOf } from './topics/throughput.ts';
 
 const WARM_UP_RATE = 2000;
 const WARM_UP_CALLERS = 20;

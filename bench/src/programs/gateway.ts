@@ -13,7 +13,7 @@ import { integer, text } from './arguments.ts';
 import { JobEnvironment } from './everyday/job-environment.ts';
 import { startServers } from './everyday/nats-jobs.ts';
 import { PEERS } from './topics/logs.ts';
-import { BACKLOG_COUNT, IN_FLIGHT, message, publishWhile, rateOf } from './topics/rates.ts';
+import { BACKLOG_COUNT, IN_FLIGHT, message, publishWhile, rateOf } from './topics/throughput.ts';
 
 const GATEWAYS = ['127.0.0.1:19450', '127.0.0.1:19460', '127.0.0.1:19470'];
 const HEALTH = '127.0.0.1:19451';

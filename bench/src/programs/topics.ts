@@ -9,7 +9,7 @@ import { integer, text } from './arguments.ts';
 import { JobEnvironment } from './everyday/job-environment.ts';
 import { timePacedCalls } from './tail/paced-calls.ts';
 import { type Log, PEERS, startBareLog, startJetStream, startOurs } from './topics/logs.ts';
-import { BACKLOG_COUNT, IN_FLIGHT, MESSAGE_LENGTH, message, publishWhile, rateOf } from './topics/rates.ts';
+import { BACKLOG_COUNT, IN_FLIGHT, MESSAGE_LENGTH, message, publishWhile, rateOf } from './topics/throughput.ts';
 
 const PACED_PER_SECOND = 2000;
 const SYSTEMS = { ours: startOurs, nats: startJetStream, floor: startBareLog };

@@ -13,9 +13,9 @@ import {
   latencyValues,
   namedValue,
   type RunningDriver,
-  type Stage,
   type Variant,
   type Workload,
+  type WorkloadFixture,
 } from './workload.ts';
 
 const NS_PER_SECOND = 1e9;
@@ -53,10 +53,10 @@ function recordingOf(length: number): Workload {
         targets: TARGETS,
       },
     ],
-    run: (stage) =>
-      withArchive(stage, async (driver) => {
-        const count = Math.floor(stage.scale.recordedBytes / (length + HEADER_LENGTH));
-        const { pings: delays } = stage.scale;
+    run: (fixture) =>
+      withArchive(fixture, async (driver) => {
+        const count = Math.floor(fixture.scale.recordedBytes / (length + HEADER_LENGTH));
+        const { pings: delays } = fixture.scale;
         const args = { length, count, warmUpCount: count, delays };
         const result = await driver.start('recording', args).result();
         return {
@@ -81,9 +81,9 @@ function idleArchive(): Workload {
         targets: { '': { atMost: 1 } },
       },
     ],
-    run: (stage) =>
-      withArchive(stage, async (_driver, { pid }) => {
-        const { settleMs, idleMs } = stage.scale;
+    run: (fixture) =>
+      withArchive(fixture, async (_driver, { pid }) => {
+        const { settleMs, idleMs } = fixture.scale;
         await sleep(settleMs);
         const startMs = performance.now();
         const before = processFootprint(pid);
@@ -94,8 +94,11 @@ function idleArchive(): Workload {
   };
 }
 
-function withArchive(stage: Stage, use: (driver: RunningDriver, archive: Program) => Promise<Values>): Promise<Values> {
-  return stage.withDriver({}, async (driver) => {
+function withArchive(
+  fixture: WorkloadFixture,
+  use: (driver: RunningDriver, archive: Program) => Promise<Values>,
+): Promise<Values> {
+  return fixture.withDriver({}, async (driver) => {
     const directory = newDirectory('archive');
     const program = driver.start('archive', { archive: directory, controlStream: DEFAULT_CONTROL_STREAM_ID });
     try {

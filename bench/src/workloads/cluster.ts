@@ -12,7 +12,7 @@ import { processFootprint } from '../../../tests/support/proc.ts';
 import type { DriverProperties } from '../contenders/contender.ts';
 import { newDirectory } from '../contenders/directories.ts';
 import { type Command, Program, type Values } from '../contenders/program.ts';
-import { latencyMetrics, latencyValues, namedValue, type Stage, type Workload } from './workload.ts';
+import { latencyMetrics, latencyValues, namedValue, type Workload, type WorkloadFixture } from './workload.ts';
 
 const MEMBER_IDS = [0, 1, 2];
 const ENDPOINTS_PER_MEMBER = 5;
@@ -48,8 +48,8 @@ const busyCluster: Workload = {
       targets: { '': { ratio: 1 } },
     },
   ],
-  run: async (stage) => {
-    const result = await runClient(stage, IN_MEMORY, 'rate,trips,outage');
+  run: async (fixture) => {
+    const result = await runClient(fixture, IN_MEMORY, 'rate,trips,outage');
     return {
       ...latencyValues('cluster.trip', result),
       'cluster.rate': namedValue(result, 'rate') / 1e3,
@@ -72,19 +72,19 @@ const typedCalls: Workload = {
       targets: { '': { atMost: 2 } },
     },
   ],
-  run: async (stage) => {
-    const [raw, typed] = [await callRate(stage, 'raw'), await callRate(stage, 'typed')];
+  run: async (fixture) => {
+    const [raw, typed] = [await callRate(fixture, 'raw'), await callRate(fixture, 'typed')];
     return { 'cluster.calls.raw': raw / 1e3, 'cluster.calls.typed': typed / 1e3, 'cluster.calls.cost': raw / typed };
   },
 };
 
-async function callRate(stage: Stage, kind: 'raw' | 'typed'): Promise<number> {
-  const { warmUpMs, windowMs } = stage.scale;
+async function callRate(fixture: WorkloadFixture, kind: 'raw' | 'typed'): Promise<number> {
+  const { warmUpMs, windowMs } = fixture.scale;
   const args = { kind, window: WINDOW, warmUpMs: warmUpMs * WARM_UP_FACTOR, windowMs: 2 * windowMs };
   const use = (_: unknown, ingress: string): Promise<Values> =>
-    stage.withDriver(TERMS, (driver) => driver.start('cluster-calls', { ...args, ingress }).result());
+    fixture.withDriver(TERMS, (driver) => driver.start('cluster-calls', { ...args, ingress }).result());
   return namedValue(
-    await withCluster(stage, kind === 'typed' ? { ...IN_MEMORY, service: 'typed-service' } : IN_MEMORY, use),
+    await withCluster(fixture, kind === 'typed' ? { ...IN_MEMORY, service: 'typed-service' } : IN_MEMORY, use),
     'rate',
   );
 }
@@ -114,8 +114,8 @@ function onDisk(id: string, name: string, setup: Omit<Setup, 'isOnDisk'>, target
     metrics: [
       { id, name: `acknowledged messages, on a disk, ${name}`, unit: 'k msg/s', isHigherBetter: true, targets },
     ],
-    run: async (stage) => {
-      const result = await runClient(stage, { ...setup, isOnDisk: true }, 'rate');
+    run: async (fixture) => {
+      const result = await runClient(fixture, { ...setup, isOnDisk: true }, 'rate');
       return { [id]: namedValue(result, 'rate') / 1e3 };
     },
   };
@@ -133,8 +133,8 @@ const defaultFailover: Workload = {
       targets: { '': { atMost: 3000 } },
     },
   ],
-  run: async (stage) => {
-    const result = await runClient(stage, { isOnDisk: true, properties: {} }, 'rate,outage');
+  run: async (fixture) => {
+    const result = await runClient(fixture, { isOnDisk: true, properties: {} }, 'rate,outage');
     return { 'cluster.disk.outage': namedValue(result, 'outageMs') };
   },
 };
@@ -145,19 +145,24 @@ interface Times {
 }
 
 /** @returns thousands of responses a second, and the median round trip, of members that sync to a disk. */
-export async function syncedCluster(stage: Stage, times: Times): Promise<Values> {
-  const result = await runClient(stage, { isOnDisk: true, properties: syncLevel(1) }, 'rate,trips', times);
+export async function syncedCluster(fixture: WorkloadFixture, times: Times): Promise<Values> {
+  const result = await runClient(fixture, { isOnDisk: true, properties: syncLevel(1) }, 'rate,trips', times);
   return { rate: namedValue(result, 'rate') / 1e3, tripMs: namedValue(result, 'p50') / 1e6 };
 }
 
-function timesOf({ scale: { warmUpMs, windowMs } }: Stage, { isOnDisk }: Setup): Times {
+function timesOf({ scale: { warmUpMs, windowMs } }: WorkloadFixture, { isOnDisk }: Setup): Times {
   return { warmUpMs: warmUpMs * WARM_UP_FACTOR, windowMs: isOnDisk ? windowMs * DISK_WINDOW_FACTOR : windowMs };
 }
 
 /** @param parts what the client measures, separated by commas. */
-function runClient(stage: Stage, setup: Setup, parts: string, times = timesOf(stage, setup)): Promise<Values> {
-  return withCluster(stage, setup, (members, ingress) =>
-    stage.withDriver(TERMS, (driver) => {
+function runClient(
+  fixture: WorkloadFixture,
+  setup: Setup,
+  parts: string,
+  times = timesOf(fixture, setup),
+): Promise<Values> {
+  return withCluster(fixture, setup, (members, ingress) =>
+    fixture.withDriver(TERMS, (driver) => {
       const pids = members.map(({ pid }) => pid).join();
       return driver.start('cluster-client', { ingress, pids, parts, length: 32, window: WINDOW, ...times }).result();
     }),
@@ -191,10 +196,10 @@ const idleCluster: Workload = {
       targets: { '': { atMost: 2 } },
     },
   ],
-  run: (stage) =>
-    withCluster(stage, IN_MEMORY, async (members) => {
-      await sleep(WARM_UP_FACTOR * stage.scale.settleMs); // includes the start, the election and most compilation
-      const loads = await Promise.all(members.map((member) => loadOf(member, WARM_UP_FACTOR * stage.scale.idleMs)));
+  run: (fixture) =>
+    withCluster(fixture, IN_MEMORY, async (members) => {
+      await sleep(WARM_UP_FACTOR * fixture.scale.settleMs); // includes the start, the election and most compilation
+      const loads = await Promise.all(members.map((member) => loadOf(member, WARM_UP_FACTOR * fixture.scale.idleMs)));
       return { 'cluster.idle.cpu': Math.max(...loads) };
     }),
 };
@@ -226,7 +231,7 @@ export async function loadOf(member: Program, durationMs: number): Promise<numbe
 }
 
 async function withCluster(
-  { contender }: Stage,
+  { contender }: WorkloadFixture,
   setup: Setup,
   use: (members: readonly Program[], ingressEndpoints: string) => Promise<Values>,
 ): Promise<Values> {

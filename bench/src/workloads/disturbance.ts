@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '../../../tests/support/ports.ts';
 import type { Values } from '../contenders/program.ts';
 import { TRANSPORTS } from './transports.ts';
-import { latencyMetrics, latencyValues, namedValue, type Stage, type Workload } from './workload.ts';
+import { latencyMetrics, latencyValues, namedValue, type Workload, type WorkloadFixture } from './workload.ts';
 
 const HOLD_MS = 20;
 const NS_PER_US = 1_000;
@@ -22,7 +22,7 @@ export const disturbance: readonly Workload[] = [
   },
 ];
 
-function disturbed({ scale: { warmUpMs, windowMs }, withDriver }: Stage): Promise<Values> {
+function disturbed({ scale: { warmUpMs, windowMs }, withDriver }: WorkloadFixture): Promise<Values> {
   return withDriver({}, async (driver) => {
     const channelOf = async () => `aeron:udp?endpoint=127.0.0.1:${await freePort()}|term-length=64k`;
     const churn = driver.start('churn', { channel: await channelOf(), holdMs: HOLD_MS });

@@ -5,7 +5,7 @@ import { freePort } from '../../../tests/support/ports.ts';
 import { processFootprint } from '../../../tests/support/proc.ts';
 import type { Values } from '../contenders/program.ts';
 import { TRANSPORTS } from './transports.ts';
-import { namedValue, type RunningDriver, type Stage, type Workload } from './workload.ts';
+import { namedValue, type RunningDriver, type Workload, type WorkloadFixture } from './workload.ts';
 
 /** Time until a client has its stream and the driver is idle. */
 const HOLDER_START_MS = 1_500;
@@ -23,12 +23,14 @@ export const driverLifecycle: readonly Workload[] = [
         targets: { '': { atMost: 400 } },
       },
     ],
-    run: async (stage) => {
-      const result = await stage.runAlone('first-message', { channel: 'aeron:ipc', stream: 1001, length: 32 });
+    run: async (fixture) => {
+      const result = await fixture.runAlone('first-message', { channel: 'aeron:ipc', stream: 1001, length: 32 });
       return { 'start.first-message': namedValue(result, 'firstMessageMs') };
     },
   },
-  idleWorkload('idle', 'idle driver', [], (stage) => stage.withDriver({}, (driver) => idle('idle', stage, driver))),
+  idleWorkload('idle', 'idle driver', [], (fixture) =>
+    fixture.withDriver({}, (driver) => idle('idle', fixture, driver)),
+  ),
   idleWorkload('idle.udp', 'idle driver with a UDP stream', TRANSPORTS, idleWithStream),
 ];
 
@@ -67,7 +69,7 @@ function idleWorkload(
  * Start-up work that continues while idle: V8 compiles for some seconds, and runs a full garbage collection after eight
  * seconds.
  */
-export async function idle(id: string, { scale }: Stage, { program }: RunningDriver): Promise<Values> {
+export async function idle(id: string, { scale }: WorkloadFixture, { program }: RunningDriver): Promise<Values> {
   const { settleMs, idleMs } = scale;
   await sleep(settleMs);
   const before = processFootprint(program.pid);
@@ -82,13 +84,13 @@ export async function idle(id: string, { scale }: Stage, { program }: RunningDri
 }
 
 /** The client that owns the stream does nothing. */
-function idleWithStream(stage: Stage): Promise<Values> {
-  return stage.withDriver({}, async (driver) => {
+function idleWithStream(fixture: WorkloadFixture): Promise<Values> {
+  return fixture.withDriver({}, async (driver) => {
     const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
     const holder = driver.start('churn', { channel, holdMs: 0 });
     try {
       await sleep(HOLDER_START_MS);
-      return await idle('idle.udp', stage, driver);
+      return await idle('idle.udp', fixture, driver);
     } finally {
       await holder.stop();
     }

@@ -6,8 +6,8 @@
  * involved.
  */
 import type { DriverProperties } from '../contenders/contender.ts';
-import { udpRate } from './udp-runs.ts';
-import { type DriverExtras, type Metric, megaRate, type Stage, type Workload } from './workload.ts';
+import { udpRate } from './udp-measurements.ts';
+import { type DriverExtras, type Metric, megaRate, type Workload, type WorkloadFixture } from './workload.ts';
 
 const GROUP = 'Event log in the process of the driver';
 const TURNS = 2;
@@ -21,12 +21,12 @@ const STATES = [
   { id: 'all', name: 'all events on', hasEventLog: true, properties: { ...QUIET, 'aeron.event.log': 'all' } },
 ] as const;
 
-type Rate = (stage: Stage, properties: DriverProperties, extras: DriverExtras) => Promise<number>;
+type Rate = (fixture: WorkloadFixture, properties: DriverProperties, extras: DriverExtras) => Promise<number>;
 
 export const eventLog: readonly Workload[] = [
   workload('ipc.32', 'IPC, exclusive, 32 bytes', 'M msg/s', ipcRate),
-  workload('udp.32', 'UDP, 32 bytes', 'k msg/s', (stage, ...how) => udpRate(stage, 32, ...how)),
-  workload('udp.1344', 'UDP, 1344 bytes', 'k msg/s', (stage, ...how) => udpRate(stage, 1344, ...how)),
+  workload('udp.32', 'UDP, 32 bytes', 'k msg/s', (fixture, ...how) => udpRate(fixture, 32, ...how)),
+  workload('udp.1344', 'UDP, 1344 bytes', 'k msg/s', (fixture, ...how) => udpRate(fixture, 1344, ...how)),
 ];
 
 function workload(what: string, name: string, unit: string, rate: Rate): Workload {
@@ -38,8 +38,8 @@ function workload(what: string, name: string, unit: string, rate: Rate): Workloa
       { id: idOf(state.id), name: `${name}: ${state.name}`, unit, isHigherBetter: true },
       ...(state.id === WITHOUT ? [] : [keptMetric(idOf(state.id))]),
     ]),
-    run: async (stage) => {
-      const means = await meansOf(stage, rate);
+    run: async (fixture) => {
+      const means = await meansOf(fixture, rate);
       const without = means.get(WITHOUT) ?? Number.NaN;
       return Object.fromEntries(
         [...means].flatMap(([state, mean]) => [
@@ -55,17 +55,21 @@ function keptMetric(id: string): Metric {
   return { id: `${id}.kept`, name: '  of what there is without', unit: '%', isHigherBetter: true };
 }
 
-async function meansOf(stage: Stage, rate: Rate): Promise<ReadonlyMap<string, number>> {
+async function meansOf(fixture: WorkloadFixture, rate: Rate): Promise<ReadonlyMap<string, number>> {
   const means = new Map<string, number>();
   for (let turn = 0; turn < TURNS; turn++) {
     for (const { id, hasEventLog, properties } of STATES) {
-      means.set(id, (means.get(id) ?? 0) + (await rate(stage, properties, { hasEventLog })) / TURNS);
+      means.set(id, (means.get(id) ?? 0) + (await rate(fixture, properties, { hasEventLog })) / TURNS);
     }
   }
   return means;
 }
 
-function ipcRate({ withDriver, scale }: Stage, properties: DriverProperties, extras: DriverExtras): Promise<number> {
+function ipcRate(
+  { withDriver, scale }: WorkloadFixture,
+  properties: DriverProperties,
+  extras: DriverExtras,
+): Promise<number> {
   return withDriver(
     properties,
     async (driver) => {

@@ -72,7 +72,7 @@ const idleSubscriptions: Workload = {
     isHigherBetter: false,
     targets: { '': { atMost: limit } },
   })),
-  run: (stage) => stage.withDriver({}, (driver) => measureIdle(driver, stage.scale)),
+  run: (fixture) => fixture.withDriver({}, (driver) => measureIdle(driver, fixture.scale)),
 };
 
 export const everyday: readonly Workload[] = [...jobs, idleSubscriptions];

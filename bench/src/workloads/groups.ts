@@ -41,9 +41,9 @@ function workload(
     group: 'UDP to groups, messages a second',
     variants: TRANSPORTS,
     metrics: [{ id, name, unit: 'k msg/s', isHigherBetter: true }],
-    run: (stage) =>
-      stage.withDriver({}, async (driver) => {
-        const { warmUpMs, windowMs } = stage.scale;
+    run: (fixture) =>
+      fixture.withDriver({}, async (driver) => {
+        const { warmUpMs, windowMs } = fixture.scale;
         const message = { stream: STREAM_ID, kind: 'offer', length: LENGTH };
         const duplex = driver.start('duplex', { ...(await channels()), ...message, warmUpMs, windowMs });
         return { [id]: kiloRate(await duplex.result()) };

@@ -15,10 +15,10 @@ export const ipcCosts: readonly Workload[] = ROWS.map(({ kind, name, isQuick }) 
     { id: `ipc.cost.${kind}`, name, unit: 'ns', isHigherBetter: false },
     { id: `ipc.cost.${kind}.poll`, name: '  and of its poll', unit: 'ns', isHigherBetter: false },
   ],
-  run: (stage) =>
-    stage.withDriver({}, async (driver) => {
+  run: (fixture) =>
+    fixture.withDriver({}, async (driver) => {
       const place = { channel: 'aeron:ipc', stream: 1001 };
-      const args = { ...place, kind, length: 32, count: stage.scale.costMessages };
+      const args = { ...place, kind, length: 32, count: fixture.scale.costMessages };
       const result = await driver.start('turns', args).result();
       return {
         [`ipc.cost.${kind}`]: namedValue(result, 'sendNs'),

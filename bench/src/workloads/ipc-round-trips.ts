@@ -20,11 +20,11 @@ export const ipcRoundTrips: readonly Workload[] = [32, 1344].map((length) => {
       length === 32 ? [{ '': { ratio: 1 / 3 } }, { '': { ratio: 1 / 5 } }] : [],
     ),
     peers,
-    run: (stage) =>
-      stage.withDriver({}, async (driver) => {
+    run: (fixture) =>
+      fixture.withDriver({}, async (driver) => {
         const place = { channel: 'aeron:ipc', pingStream: 1002, pongStream: 1003 };
         const pong = driver.start('pong', place);
-        const { warmUpPings: warmUpCount, pings: count } = stage.scale;
+        const { warmUpPings: warmUpCount, pings: count } = fixture.scale;
         const ping = driver.start('ping', { ...place, length, warmUpCount, count });
         const [result] = await Promise.all([ping.result(), pong.result()]);
         return latencyValues(id, result);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Messages per second from publishers to subscribers over IPC. Each is a process that spins. */
 import type { PeerName, PeerRun } from '../contenders/peers.ts';
-import { kiloRate, type Metric, megaRate, namedValue, type Stage, type Workload } from './workload.ts';
+import { kiloRate, type Metric, megaRate, namedValue, type Workload, type WorkloadFixture } from './workload.ts';
 
 const CHANNEL = 'aeron:ipc';
 const STREAM_ID = 1001;
@@ -73,7 +73,7 @@ function workloadOf(row: Row): Workload {
       },
     ],
     peers: (row.peers ?? []).map((peer) => rateOfPeer(peer, length, (result) => ({ [id]: rate(result) }))),
-    run: async (stage) => ({ [id]: await rateOf(stage, { ...row, publishers, subscribers, reading }, rate) }),
+    run: async (fixture) => ({ [id]: await rateOf(fixture, { ...row, publishers, subscribers, reading }, rate) }),
   };
 }
 
@@ -83,13 +83,13 @@ function rateOfPeer(peer: PeerName, length: number, values: PeerRun['values']): 
 
 /** Each subscriber receives everything, so the result is the throughput of the slowest. */
 function rateOf(
-  stage: Stage,
+  fixture: WorkloadFixture,
   row: Required<Pick<Row, 'kind' | 'length' | 'publishers' | 'subscribers' | 'reading'>>,
   rate: typeof megaRate,
 ): Promise<number> {
   const { kind, length, publishers, subscribers, reading } = row;
-  const { warmUpMs, windowMs } = stage.scale;
-  return stage.withDriver({}, async (driver) => {
+  const { warmUpMs, windowMs } = fixture.scale;
+  return fixture.withDriver({}, async (driver) => {
     const place = { channel: CHANNEL, stream: STREAM_ID, length };
     const reader = { ...place, reading, warmUpMs, windowMs };
     const receiving = Array.from({ length: subscribers }, () => driver.start('subscriber', reader));

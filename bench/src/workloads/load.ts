@@ -5,7 +5,7 @@ import { freePort } from '../../../tests/support/ports.ts';
 import { type Footprint, processFootprint } from '../../../tests/support/proc.ts';
 import type { Program, Values } from '../contenders/program.ts';
 import { TRANSPORTS } from './transports.ts';
-import { type Metric, namedValue, type Stage, type Workload } from './workload.ts';
+import { type Metric, namedValue, type Workload, type WorkloadFixture } from './workload.ts';
 
 const LENGTH = 288;
 const POLL_MS = 100;
@@ -23,7 +23,7 @@ export const load: readonly Workload[] = [
   { group: `Under load: UDP, ${LENGTH} bytes`, variants: TRANSPORTS, metrics: METRICS, run: underLoad },
 ];
 
-function underLoad({ scale: { warmUpMs, windowMs }, withDriver }: Stage): Promise<Values> {
+function underLoad({ scale: { warmUpMs, windowMs }, withDriver }: WorkloadFixture): Promise<Values> {
   return withDriver({}, async (driver) => {
     const startMs = performance.now();
     const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;

@@ -8,7 +8,7 @@ import { freePort } from '../../../tests/support/ports.ts';
 import type { DriverProperties } from '../contenders/contender.ts';
 import type { Values } from '../contenders/program.ts';
 import { TRANSPORTS } from './transports.ts';
-import { kiloRate, type Metric, type Stage, type Workload } from './workload.ts';
+import { kiloRate, type Metric, type Workload, type WorkloadFixture } from './workload.ts';
 
 const STREAM_ID = 1001;
 const LENGTH = 1344;
@@ -21,10 +21,10 @@ export const loss: readonly Workload[] = [
     group: `UDP with loss, ${LENGTH} bytes`,
     variants: TRANSPORTS,
     metrics: [rateMetric(0), ...RATES.flatMap((rate) => [rateMetric(rate), retainedMetric(rate)])],
-    run: async (stage) => {
-      const values: Record<string, number> = { [rateMetric(0).id]: await throughput(stage, {}) };
+    run: async (fixture) => {
+      const values: Record<string, number> = { [rateMetric(0).id]: await throughput(fixture, {}) };
       for (const rate of RATES) {
-        Object.assign(values, await underLoss(stage, rate, values[rateMetric(0).id] ?? Number.NaN));
+        Object.assign(values, await underLoss(fixture, rate, values[rateMetric(0).id] ?? Number.NaN));
       }
       return values;
     },
@@ -45,8 +45,8 @@ function percent(rate: number): string {
   return `${Number((rate * 100).toFixed(1))} %`;
 }
 
-async function underLoss(stage: Stage, rate: number, withoutLoss: number): Promise<Values> {
-  const value = await throughput(stage, {
+async function underLoss(fixture: WorkloadFixture, rate: number, withoutLoss: number): Promise<Values> {
+  const value = await throughput(fixture, {
     'aeron.SendChannelEndpoint.supplier': SUPPLIER,
     'aeron.debug.send.data.loss.rate': rate,
     'aeron.debug.send.data.loss.seed': SEED,
@@ -54,10 +54,10 @@ async function underLoss(stage: Stage, rate: number, withoutLoss: number): Promi
   return { [rateMetric(rate).id]: value, [retainedMetric(rate).id]: (value * 100) / withoutLoss };
 }
 
-function throughput(stage: Stage, properties: DriverProperties): Promise<number> {
-  return stage.withDriver(properties, async (driver) => {
+function throughput(fixture: WorkloadFixture, properties: DriverProperties): Promise<number> {
+  return fixture.withDriver(properties, async (driver) => {
     const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}`;
-    const { warmUpMs, windowMs } = stage.scale;
+    const { warmUpMs, windowMs } = fixture.scale;
     const place = { publish: channel, subscribe: channel, stream: STREAM_ID };
     const duplex = driver.start('duplex', { ...place, kind: 'offer', length: LENGTH, warmUpMs, windowMs });
     return kiloRate(await duplex.result());

@@ -10,8 +10,8 @@ import { dirname, join } from 'node:path';
 import { parseProperties } from '@aeron/core/internal';
 import { type DriverProperties, OURS } from '../contenders/contender.ts';
 import type { Values } from '../contenders/program.ts';
-import { udpRate, udpRoundTrips } from './udp-runs.ts';
-import { type Metric, namedValue, type Stage, type Workload } from './workload.ts';
+import { udpRate, udpRoundTrips } from './udp-measurements.ts';
+import { type Metric, namedValue, type Workload, type WorkloadFixture } from './workload.ts';
 
 const GROUP = 'Presets, over UDP';
 const NS_PER_US = 1_000;
@@ -39,10 +39,10 @@ function rates(length: number, names: readonly Preset[]): Workload {
   return {
     group: GROUP,
     metrics: [rate('default'), ...names.flatMap((name) => [rate(name), gain(id(name))])],
-    run: (stage) =>
+    run: (fixture) =>
       eachPreset(names, async (name, properties, before) => {
-        const value = await udpRate(stage, length, properties);
-        return { [id(name)]: value, ...gainOf(stage, id(name), value / (before[id('default')] ?? Number.NaN)) };
+        const value = await udpRate(fixture, length, properties);
+        return { [id(name)]: value, ...gainOf(fixture, id(name), value / (before[id('default')] ?? Number.NaN)) };
       }),
   };
 }
@@ -56,14 +56,14 @@ function roundTrips(kind: string, pace: string, everyUs: number, names: readonly
   return {
     group: GROUP,
     metrics: [...both('default'), ...names.flatMap((name) => [...both(name), gain(id(name, 'p50'))])],
-    run: (stage) =>
+    run: (fixture) =>
       eachPreset(names, async (name, properties, before) => {
-        const result = await udpRoundTrips(stage, everyUs, properties);
+        const result = await udpRoundTrips(fixture, everyUs, properties);
         const p50 = namedValue(result, 'p50') / NS_PER_US;
         return {
           [id(name, 'p50')]: p50,
           [id(name, 'p99')]: namedValue(result, 'p99') / NS_PER_US,
-          ...gainOf(stage, id(name, 'p50'), (before[id('default', 'p50')] ?? Number.NaN) / p50),
+          ...gainOf(fixture, id(name, 'p50'), (before[id('default', 'p50')] ?? Number.NaN) / p50),
         };
       }),
   };
@@ -74,7 +74,7 @@ function gain(id: string): Metric {
 }
 
 /** Only for this implementation, because presets are not made for Java Aeron. */
-function gainOf({ contender }: Stage, id: string, value: number): Values {
+function gainOf({ contender }: WorkloadFixture, id: string, value: number): Values {
   return contender.name === OURS && Number.isFinite(value) && !id.includes('.default') ? { [`${id}.gain`]: value } : {};
 }
 

@@ -8,7 +8,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type DriverProperties, OURS } from '../contenders/contender.ts';
-import { udpRate, udpRoundTrips } from './udp-runs.ts';
+import { udpRate, udpRoundTrips } from './udp-measurements.ts';
 import { namedValue, type Workload } from './workload.ts';
 
 const GROUP = 'UDP with transport security; Java Aeron has none';
@@ -26,9 +26,9 @@ export const security: readonly Workload[] = [
         targets: { '': { ratio: 1 } },
       },
     ],
-    run: (stage) =>
+    run: (fixture) =>
       withKeys(async (keys) => ({
-        'secure.rate.1344': await udpRate(stage, 1344, stage.contender.name === OURS ? keys : {}),
+        'secure.rate.1344': await udpRate(fixture, 1344, fixture.contender.name === OURS ? keys : {}),
       })),
   },
   {
@@ -45,10 +45,10 @@ export const security: readonly Workload[] = [
         targets: { '': { atMost: 1.25 } },
       },
     ],
-    run: (stage) =>
+    run: (fixture) =>
       withKeys(async (keys) => {
-        const plain = namedValue(await udpRoundTrips(stage, 0, {}), 'p50') / NS_PER_US;
-        const secure = namedValue(await udpRoundTrips(stage, 0, keys), 'p50') / NS_PER_US;
+        const plain = namedValue(await udpRoundTrips(fixture, 0, {}), 'p50') / NS_PER_US;
+        const secure = namedValue(await udpRoundTrips(fixture, 0, keys), 'p50') / NS_PER_US;
         return { 'secure.ping.plain': plain, 'secure.ping.secure': secure, 'secure.ping.ratio': secure / plain };
       }),
   },

@@ -3,7 +3,7 @@
 
 import { freePort } from '../../../tests/support/ports.ts';
 import type { Values } from '../contenders/program.ts';
-import { type Metric, namedValue, type Stage, type Workload } from './workload.ts';
+import { type Metric, namedValue, type Workload, type WorkloadFixture } from './workload.ts';
 
 const COUNTS = [1, 100, 1_000] as const;
 
@@ -18,10 +18,10 @@ export const streams: readonly Workload[] = KINDS.map((kind) => ({
   group: 'Streams: each a publication and a subscription, driver and client in one thread',
   isQuick: kind.isQuick,
   metrics: [...COUNTS.flatMap((count) => metricsOf(kind, count)), perStreamMetric(kind)],
-  run: async (stage) => {
+  run: async (fixture) => {
     const values: Record<string, number> = {};
     for (const count of COUNTS) {
-      Object.assign(values, await measure(stage, kind, count));
+      Object.assign(values, await measure(fixture, kind, count));
     }
     const least = COUNTS[0];
     const most = COUNTS[COUNTS.length - 1] as number;
@@ -61,9 +61,9 @@ function perStreamMetric({ id, name }: Kind): Metric {
   };
 }
 
-async function measure(stage: Stage, kind: Kind, count: number): Promise<Values> {
-  const { windowMs } = stage.scale;
-  const result = await stage.runAlone('streams', { channel: await kind.channel(), streams: count, windowMs });
+async function measure(fixture: WorkloadFixture, kind: Kind, count: number): Promise<Values> {
+  const { windowMs } = fixture.scale;
+  const result = await fixture.runAlone('streams', { channel: await kind.channel(), streams: count, windowMs });
   return {
     [passId(kind, count)]: namedValue(result, 'passNs') / 1_000,
     ...(count === 1

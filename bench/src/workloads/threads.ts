@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The threading modes, over UDP with the default transport. */
 import { idle } from './driver-lifecycle.ts';
-import { udpRate, udpRoundTrips } from './udp-runs.ts';
+import { udpRate, udpRoundTrips } from './udp-measurements.ts';
 import { type Metric, namedValue, type Workload } from './workload.ts';
 
 const GROUP = 'Threads: a driver in each threading mode, over UDP';
@@ -22,7 +22,7 @@ function rate(mode: Mode): Workload {
   return {
     group: GROUP,
     metrics: [{ id, name: `${mode}: rate, ${LENGTH} bytes`, unit: 'k msg/s', isHigherBetter: true }],
-    run: async (stage) => ({ [id]: await udpRate(stage, LENGTH, propertiesOf(mode)) }),
+    run: async (fixture) => ({ [id]: await udpRate(fixture, LENGTH, propertiesOf(mode)) }),
   };
 }
 
@@ -34,8 +34,8 @@ function roundTrips(mode: Mode): Workload {
   return {
     group: GROUP,
     metrics: [metric('p50', `${mode}: round trips, 32 bytes, p50`), metric('p99', '  p99')],
-    run: async (stage) => {
-      const result = await udpRoundTrips(stage, 0, propertiesOf(mode));
+    run: async (fixture) => {
+      const result = await udpRoundTrips(fixture, 0, propertiesOf(mode));
       return {
         [`${id}.p50`]: namedValue(result, 'p50') / NS_PER_US,
         [`${id}.p99`]: namedValue(result, 'p99') / NS_PER_US,
@@ -52,6 +52,6 @@ function idleDedicated(): Workload {
       { id: `${id}.cpu`, name: 'DEDICATED: idle driver, processor', unit: '% of a core', isHigherBetter: false },
       { id: `${id}.memory`, name: 'DEDICATED: idle driver, resident', unit: 'MB', isHigherBetter: false },
     ],
-    run: (stage) => stage.withDriver(propertiesOf('DEDICATED'), (driver) => idle(id, stage, driver)),
+    run: (fixture) => fixture.withDriver(propertiesOf('DEDICATED'), (driver) => idle(id, fixture, driver)),
   };
 }

@@ -65,10 +65,10 @@ function rateWorkload(length: number, mtu: number): Workload {
       },
     ],
     peers: mtu === 1_408 ? peersOf(length, 'rate', (result) => ({ [id]: kiloRate(result) })) : [],
-    run: (stage) =>
-      stage.withDriver({}, async (driver) => {
+    run: (fixture) =>
+      fixture.withDriver({}, async (driver) => {
         const channel = channelOf(await freePort(), mtu);
-        const { warmUpMs, windowMs } = stage.scale;
+        const { warmUpMs, windowMs } = fixture.scale;
         const place = { publish: channel, subscribe: channel, stream: STREAM_ID };
         const duplex = driver.start('duplex', { ...place, kind: 'offer', length, warmUpMs, windowMs });
         return { [id]: kiloRate(await duplex.result()) };
@@ -84,9 +84,9 @@ function roundTripWorkload(length: number, mtu: number): Workload {
     variants: TRANSPORTS,
     metrics: latencyMetrics(id, nameOf(length, mtu)),
     peers: mtu === 1_408 ? peersOf(length, 'round-trips', (result) => latencyValues(id, result)) : [],
-    run: (stage) =>
-      stage.withDriver({}, async (driver) => {
-        const { warmUpMs, windowMs } = stage.scale;
+    run: (fixture) =>
+      fixture.withDriver({}, async (driver) => {
+        const { warmUpMs, windowMs } = fixture.scale;
         const place = { there: channelOf(await freePort(), mtu), back: channelOf(await freePort(), mtu) };
         const args = { ...place, stream: STREAM_ID, length, everyUs: 0, warmUpMs, windowMs };
         return latencyValues(id, await driver.start('circuit', args).result());

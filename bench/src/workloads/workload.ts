@@ -51,7 +51,7 @@ export interface Workload {
   /** The alternatives, and how to measure them. */
   readonly peers?: readonly (PeerRun | { readonly peer: PeerName; run(scale: Scale): Promise<Values> })[];
   /** @returns a value for each metric id. */
-  run(stage: Stage): Promise<Values>;
+  run(fixture: WorkloadFixture): Promise<Values>;
 }
 
 /** A running driver. */
@@ -69,7 +69,7 @@ export interface DriverExtras {
 }
 
 /** The environment of a workload: one contender in one round. */
-export interface Stage {
+export interface WorkloadFixture {
   readonly contender: Contender;
   readonly scale: Scale;
   /** Settings of the variant. */

@@ -22,21 +22,21 @@ const RECORDING: TestRecording = {
 };
 
 let directory: string;
-let stage: StorageFixture;
+let fixture: StorageFixture;
 const random = new SeededRandom(1);
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'aeron-archive-'));
-  stage = new StorageFixture(nodePlatform(), join(directory, 'archive'));
+  fixture = new StorageFixture(nodePlatform(), join(directory, 'archive'));
 });
 
 afterEach(() => {
-  stage.close();
+  fixture.close();
   rmSync(directory, { recursive: true });
 });
 
 function newPublisher(position = 0): TestStream {
-  return stage.newStream({ logFile: join(directory, 'publication.logbuffer'), sessionId: 101, position });
+  return fixture.newStream({ logFile: join(directory, 'publication.logbuffer'), sessionId: 101, position });
 }
 
 /** Publishes about `length` bytes while they are recorded. */
@@ -45,7 +45,7 @@ function publish(stream: TestStream, length: number): SentFrame[] {
   const end = stream.position + length;
   while (stream.position < end) {
     frames.push(...stream.offerMany(end - stream.position, random));
-    stage.settle();
+    fixture.settle();
     stream.doDriverWork();
   }
   return frames;
@@ -55,7 +55,7 @@ function publish(stream: TestStream, length: number): SentFrame[] {
 function receive(replay: TestStream): SentFrame[] {
   const frames: SentFrame[] = [];
   for (;;) {
-    stage.settle();
+    fixture.settle();
     const received = replay.consume();
     if (received.length === 0) {
       return frames;
@@ -65,93 +65,95 @@ function receive(replay: TestStream): SentFrame[] {
 }
 
 function stopRecording(): void {
-  stage.sendToRecorder({ type: 'stopRecording', recordingId: RECORDING.recordingId });
-  stage.settle();
+  fixture.sendToRecorder({ type: 'stopRecording', recordingId: RECORDING.recordingId });
+  fixture.settle();
 }
 
 describeUnless(NOT_POSIX)('a recording', () => {
   it('is replayed frame by frame, over several segments', () => {
     const publisher = newPublisher();
-    const recordingPosition = stage.record(publisher, RECORDING);
+    const recordingPosition = fixture.record(publisher, RECORDING);
     const sent = publish(publisher, 5 * SEGMENT_LENGTH);
     const stopPosition = publisher.position;
-    expect(stage.valueOf(recordingPosition)).toBe(stopPosition);
+    expect(fixture.valueOf(recordingPosition)).toBe(stopPosition);
     stopRecording();
-    expect(stage.recorderReplies).toEqual([{ type: 'recordingStopped', recordingId: 3, position: stopPosition }]);
+    expect(fixture.recorderReplies).toEqual([{ type: 'recordingStopped', recordingId: 3, position: stopPosition }]);
 
-    const replay = stage.replay(RECORDING, { replaySessionId: 1n, position: 0, limit: stopPosition });
+    const replay = fixture.replay(RECORDING, { replaySessionId: 1n, position: 0, limit: stopPosition });
     expect(receive(replay)).toEqual(sent);
-    expect(stage.replayerReplies).toEqual([
+    expect(fixture.replayerReplies).toEqual([
       { type: 'replayStarted', replaySessionId: 1n },
       { type: 'replayEnded', replaySessionId: 1n, position: stopPosition, isComplete: true },
     ]);
-    expect(readdirSync(stage.archiveDirectory)).toHaveLength(6);
+    expect(readdirSync(fixture.archiveDirectory)).toHaveLength(6);
   });
 
   it('may start anywhere in a stream, and be extended by another publisher', () => {
     const startPosition = 2 ** 41 + 3 * TEST_TERM_LENGTH + 4096;
     const recording = { ...RECORDING, startPosition };
     const first = newPublisher(startPosition);
-    stage.record(first, recording);
+    fixture.record(first, recording);
     const sent = publish(first, SEGMENT_LENGTH);
     stopRecording();
-    const second = stage.newStream({
+    const second = fixture.newStream({
       logFile: join(directory, 'second.logbuffer'),
       sessionId: 102,
       position: first.position,
     });
-    stage.record(second, recording);
+    fixture.record(second, recording);
     sent.push(...publish(second, SEGMENT_LENGTH));
     stopRecording();
 
     const replay = { replaySessionId: 1n, position: startPosition, limit: second.position };
-    expect(receive(stage.replay(recording, replay))).toEqual(sent);
+    expect(receive(fixture.replay(recording, replay))).toEqual(sent);
   });
 
   it('keeps long padding, which takes no space in its file', () => {
     const publisher = newPublisher();
-    stage.record(publisher, RECORDING);
+    fixture.record(publisher, RECORDING);
     const sent = [...publisher.offer(100), ...publisher.pad(8 * 1024), ...publisher.offer(200)];
-    stage.settle();
-    const replay = stage.replay(RECORDING, { replaySessionId: 1n, position: 0, limit: publisher.position });
+    fixture.settle();
+    const replay = fixture.replay(RECORDING, { replaySessionId: 1n, position: 0, limit: publisher.position });
     expect(receive(replay)).toEqual(sent);
   });
 
   it('ends with its stream', () => {
     const publisher = newPublisher();
-    stage.record(publisher, RECORDING);
+    fixture.record(publisher, RECORDING);
     publish(publisher, 1000);
-    expect(stage.recorderReplies).toEqual([]);
+    expect(fixture.recorderReplies).toEqual([]);
     publisher.endStream();
-    stage.settle();
-    expect(stage.recorderReplies).toEqual([{ type: 'recordingStopped', recordingId: 3, position: publisher.position }]);
+    fixture.settle();
+    expect(fixture.recorderReplies).toEqual([
+      { type: 'recordingStopped', recordingId: 3, position: publisher.position },
+    ]);
   });
 
   it('ends when its image is gone, and leaves the counter to its next owner', async () => {
     const publisher = newPublisher();
-    const recordingPosition = stage.record(publisher, RECORDING);
+    const recordingPosition = fixture.record(publisher, RECORDING);
     publish(publisher, 1000);
     await setTimeout(2); // a driver waits a second before it reuses an id, and the recorder checks every 100 µs
     const { counterId } = publisher.subscriberPosition;
-    stage.counters.setCounterRegistrationId(counterId, 42);
-    stage.counters.setCounterValue(counterId, 77);
+    fixture.counters.setCounterRegistrationId(counterId, 42);
+    fixture.counters.setCounterValue(counterId, 77);
     publisher.offer(100);
-    stage.settle();
-    expect(stage.counters.getCounterValue(counterId)).toBe(77);
-    expect(stage.recorderReplies).toEqual([
-      { type: 'recordingStopped', recordingId: 3, position: stage.valueOf(recordingPosition) },
+    fixture.settle();
+    expect(fixture.counters.getCounterValue(counterId)).toBe(77);
+    expect(fixture.recorderReplies).toEqual([
+      { type: 'recordingStopped', recordingId: 3, position: fixture.valueOf(recordingPosition) },
     ]);
   });
 
   it('never overwrites a segment that an unknown recording left', () => {
     const publisher = newPublisher();
-    stage.record(publisher, RECORDING);
+    fixture.record(publisher, RECORDING);
     publish(publisher, 1000);
     stopRecording();
-    const unknownPeer = stage.newStream({ logFile: join(directory, 'stranger.logbuffer'), sessionId: 103 });
-    stage.record(unknownPeer, RECORDING);
-    stage.settle();
-    expect(stage.recorderReplies.at(-1)).toMatchObject({
+    const unknownPeer = fixture.newStream({ logFile: join(directory, 'stranger.logbuffer'), sessionId: 103 });
+    fixture.record(unknownPeer, RECORDING);
+    fixture.settle();
+    expect(fixture.recorderReplies.at(-1)).toMatchObject({
       position: 0,
       error: { code: 'GENERIC', message: expect.stringContaining('already exists and is not empty') },
     });
@@ -160,30 +162,30 @@ describeUnless(NOT_POSIX)('a recording', () => {
 
 describeUnless(NOT_POSIX)('a recording with checksums', () => {
   const checksums = { recordChecksum: 'CRC-32C', replayChecksum: 'CRC-32C' } as const;
-  const replayAll = (limit: number) => stage.replay(RECORDING, { replaySessionId: 1n, position: 0, limit });
+  const replayAll = (limit: number) => fixture.replay(RECORDING, { replaySessionId: 1n, position: 0, limit });
 
   beforeEach(() => {
-    stage = new StorageFixture(nodePlatform(), join(directory, 'archive'), checksums);
+    fixture = new StorageFixture(nodePlatform(), join(directory, 'archive'), checksums);
   });
 
   it('is replayed as it was sent', () => {
     const publisher = newPublisher();
-    stage.record(publisher, RECORDING);
+    fixture.record(publisher, RECORDING);
     const sent = publish(publisher, SEGMENT_LENGTH);
     expect(receive(replayAll(publisher.position))).toEqual(sent);
   });
 
   it('is replayed up to the first changed byte', () => {
     const publisher = newPublisher();
-    stage.record(publisher, RECORDING);
+    fixture.record(publisher, RECORDING);
     const sent = publish(publisher, 20_000);
     const victim = sent.find(({ position, payload }) => position > 10_000 && payload.length > 0) as SentFrame;
-    const file = openSync(join(stage.archiveDirectory, '3-0.rec'), 'r+');
+    const file = openSync(join(fixture.archiveDirectory, '3-0.rec'), 'r+');
     writeSync(file, 'X', victim.position + 32);
     closeSync(file);
     const received = receive(replayAll(publisher.position));
     expect(received).toEqual(sent.slice(0, received.length));
-    expect(stage.replayerReplies.at(-1)).toMatchObject({
+    expect(fixture.replayerReplies.at(-1)).toMatchObject({
       isComplete: false,
       error: { message: expect.stringContaining(`CRC checksum mismatch at position=${victim.position}`) },
     });
@@ -193,67 +195,67 @@ describeUnless(NOT_POSIX)('a recording with checksums', () => {
 describeUnless(NOT_POSIX)('a replay', () => {
   it.each([4096, 2 ** 31 - 1])('fails at a frame whose length was corrupted to %i', (frameLength) => {
     const publisher = newPublisher();
-    stage.record(publisher, RECORDING);
+    fixture.record(publisher, RECORDING);
     publisher.offer(1000);
-    stage.settle();
-    const file = openSync(join(stage.archiveDirectory, '3-0.rec'), 'r+');
+    fixture.settle();
+    const file = openSync(join(fixture.archiveDirectory, '3-0.rec'), 'r+');
     writeSync(file, Int32Array.of(frameLength), 0, 4, 0);
     closeSync(file);
-    expect(receive(stage.replay(RECORDING, { replaySessionId: 1n, position: 0, limit: publisher.position }))).toEqual(
+    expect(receive(fixture.replay(RECORDING, { replaySessionId: 1n, position: 0, limit: publisher.position }))).toEqual(
       [],
     );
-    expect(stage.replayerReplies.at(-1)).toMatchObject({
+    expect(fixture.replayerReplies.at(-1)).toMatchObject({
       error: { message: expect.stringContaining('invalid frame length at position=0') },
     });
   });
 
   it('follows a live recording until that ends', () => {
     const publisher = newPublisher();
-    const readLimit = stage.record(publisher, RECORDING);
+    const readLimit = fixture.record(publisher, RECORDING);
     const sent = publish(publisher, SEGMENT_LENGTH);
-    const replay = stage.replay(RECORDING, { replaySessionId: 1n, position: 0, limit: NO_LIMIT, readLimit });
+    const replay = fixture.replay(RECORDING, { replaySessionId: 1n, position: 0, limit: NO_LIMIT, readLimit });
     const received = receive(replay);
     sent.push(...publish(publisher, SEGMENT_LENGTH));
     received.push(...receive(replay));
     expect(received).toEqual(sent);
-    expect(stage.replayerReplies).toHaveLength(1);
+    expect(fixture.replayerReplies).toHaveLength(1);
     const stopPosition = publisher.position;
-    stage.sendToReplayer({ type: 'recordingEnded', recordingPosition: readLimit, stopPosition });
-    stage.settle();
-    expect(stage.replayerReplies.at(-1)).toMatchObject({ position: stopPosition, isComplete: true });
+    fixture.sendToReplayer({ type: 'recordingEnded', recordingPosition: readLimit, stopPosition });
+    fixture.settle();
+    expect(fixture.replayerReplies.at(-1)).toMatchObject({ position: stopPosition, isComplete: true });
   });
 
   it('ends at the last value of a counter that was closed', () => {
     const publisher = newPublisher();
-    stage.record(publisher, RECORDING);
+    fixture.record(publisher, RECORDING);
     const sent = publish(publisher, 10_000);
     const bound = sent[5]?.position ?? 0;
-    const readLimit = stage.newCounter(bound);
-    const replay = stage.replay(RECORDING, { replaySessionId: 1n, position: 0, limit: NO_LIMIT, readLimit });
+    const readLimit = fixture.newCounter(bound);
+    const replay = fixture.replay(RECORDING, { replaySessionId: 1n, position: 0, limit: NO_LIMIT, readLimit });
     expect(receive(replay)).toEqual(sent.slice(0, 5));
-    stage.counters.free(readLimit.counterId);
-    stage.settle();
-    expect(stage.replayerReplies.at(-1)).toMatchObject({ type: 'replayEnded', position: bound, isComplete: true });
+    fixture.counters.free(readLimit.counterId);
+    fixture.settle();
+    expect(fixture.replayerReplies.at(-1)).toMatchObject({ type: 'replayEnded', position: bound, isComplete: true });
   });
 
   it('sends a frame whole that starts before the limit', () => {
     const publisher = newPublisher();
-    stage.record(publisher, RECORDING);
+    fixture.record(publisher, RECORDING);
     const sent = [...publisher.offer(1000), ...publisher.offer(1000), ...publisher.offer(1000)];
-    stage.settle();
+    fixture.settle();
     const limit = (sent[1]?.position ?? 0) + 32;
     const replay = { replaySessionId: 1n, position: 0, limit, readLimit: publisher.position };
-    expect(receive(stage.replay(RECORDING, replay))).toEqual(sent.slice(0, 2));
+    expect(receive(fixture.replay(RECORDING, replay))).toEqual(sent.slice(0, 2));
   });
 
   it('rejects a position inside a frame before the client is notified that it started', () => {
     const publisher = newPublisher();
-    stage.record(publisher, RECORDING);
+    fixture.record(publisher, RECORDING);
     publisher.offer(1000);
-    stage.settle();
-    stage.replay(RECORDING, { replaySessionId: 1n, position: 64, limit: publisher.position });
-    stage.settle();
-    expect(stage.replayerReplies).toEqual([
+    fixture.settle();
+    fixture.replay(RECORDING, { replaySessionId: 1n, position: 64, limit: publisher.position });
+    fixture.settle();
+    expect(fixture.replayerReplies).toEqual([
       {
         type: 'replayEnded',
         replaySessionId: 1n,
@@ -269,14 +271,14 @@ describeUnless(NOT_POSIX)('a replay', () => {
 
   it('is incomplete when its subscriber leaves', () => {
     const publisher = newPublisher();
-    stage.record(publisher, RECORDING);
+    fixture.record(publisher, RECORDING);
     publish(publisher, SEGMENT_LENGTH);
-    const replay = stage.replay(RECORDING, { replaySessionId: 1n, position: 0, limit: publisher.position });
-    stage.settle();
+    const replay = fixture.replay(RECORDING, { replaySessionId: 1n, position: 0, limit: publisher.position });
+    fixture.settle();
     const { position } = replay.consume().at(-1) ?? { position: 0 };
     replay.isConnected = false;
-    stage.settle();
-    expect(stage.replayerReplies.at(-1)).toMatchObject({ type: 'replayEnded', isComplete: false });
+    fixture.settle();
+    expect(fixture.replayerReplies.at(-1)).toMatchObject({ type: 'replayEnded', isComplete: false });
     expect(position).toBeLessThan(publisher.position);
   });
 });

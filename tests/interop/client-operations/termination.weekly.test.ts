@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, this feature is tested by interop/tools/endings.
+// In CI, this feature is tested by interop/tools/termination.
 /** Clients of one implementation ask a driver of the other to terminate. */
 import { existsSync } from 'node:fs';
 import { MediaDriver } from '@aeron/driver';

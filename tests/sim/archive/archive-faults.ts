@@ -9,7 +9,7 @@ const CLOCK_JUMPS_MS = [15_000, -15_000, 3_600_000];
 const CALLS_MAX = 300;
 
 export interface FaultDependencies {
-  readonly stage: ArchiveFixture;
+  readonly fixture: ArchiveFixture;
   readonly random: SeededRandom;
   note(what: string, details?: string): void;
   /** Stops the archive, and starts it again after a while. */
@@ -27,7 +27,7 @@ export const ARCHIVE_FAULTS: Readonly<Record<string, ArchiveFault>> = {
   'stop archive': (dependencies) => dependencies.restartArchive(false),
   'power failure': (dependencies) => dependencies.losePower(dependencies.random.pick(['random', 'lost', 'kept'])),
   'kill application': (dependencies) => dependencies.replaceApplication(),
-  'failing calls': ({ stage: fixture, random }) => {
+  'failing calls': ({ fixture, random }) => {
     const target = {
       pathIncludes: ARCHIVE_DIRECTORY,
       after: random.nextInt(CALLS_MAX),
@@ -35,21 +35,21 @@ export const ARCHIVE_FAULTS: Readonly<Record<string, ArchiveFault>> = {
     };
     fixture.host.disk.faults.failNext(target, random.pick(['EIO', 'ENOSPC']));
   },
-  'torn write': ({ stage: fixture, random }) => fixture.host.disk.faults.tearNextWrite(random.nextInt(5000), '.rec'),
-  'full disk': ({ stage: fixture, random }) => {
+  'torn write': ({ fixture, random }) => fixture.host.disk.faults.tearNextWrite(random.nextInt(5000), '.rec'),
+  'full disk': ({ fixture, random }) => {
     const volume = fixture.host.disk.volumeOf(ARCHIVE_DIRECTORY);
     volume.capacity = volume.used + random.nextInt(MIB);
   },
-  'read-only disk': ({ stage: fixture }) => {
+  'read-only disk': ({ fixture }) => {
     fixture.host.disk.faults.readOnlyDirectory = ARCHIVE_DIRECTORY;
   },
-  'clock jump': ({ stage: fixture, random, note }) => {
+  'clock jump': ({ fixture, random, note }) => {
     const jumpMs = random.pick(CLOCK_JUMPS_MS);
     note('jump', `${jumpMs} ms`);
     fixture.host.setClockBy(jumpMs);
   },
-  partition: ({ stage: fixture }) => fixture.world.network.setLoopback({ lossRate: 1 }),
-  'lossy network': ({ stage: fixture, random }) =>
+  partition: ({ fixture }) => fixture.world.network.setLoopback({ lossRate: 1 }),
+  'lossy network': ({ fixture, random }) =>
     fixture.world.network.setLoopback({ lossRate: random.pick([0.01, 0.2]), duplicateRate: 0.05, reorderRate: 0.05 }),
 };
 

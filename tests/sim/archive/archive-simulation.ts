@@ -39,7 +39,7 @@ const SEGMENT_FILE_LENGTH = '64k';
 
 export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies, FaultDependencies {
   readonly world: SimulatedWorld;
-  readonly stage: ArchiveFixture;
+  readonly fixture: ArchiveFixture;
   readonly streams = new Map<string, RecordedStream>();
   isEnding = false;
   readonly #log: RunLog;
@@ -49,7 +49,7 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
 
   constructor(seed: number) {
     this.world = new SimulatedWorld(seed);
-    this.stage = new ArchiveFixture(this.world, { clientLivenessTimeoutNs: '2s', publicationLingerTimeoutNs: '1s' });
+    this.fixture = new ArchiveFixture(this.world, { clientLivenessTimeoutNs: '2s', publicationLingerTimeoutNs: '1s' });
     this.#log = new RunLog(this.world);
   }
 
@@ -68,10 +68,10 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
   }
 
   async run(drawn: Properties = {}): Promise<RunSummary> {
-    this.stage.properties = drawn;
-    heal(this.stage);
-    await this.stage.startDriver();
-    await this.stage.startArchive({
+    this.fixture.properties = drawn;
+    heal(this.fixture);
+    await this.fixture.startDriver();
+    await this.fixture.startArchive({
       segmentFileLength: SEGMENT_FILE_LENGTH,
       fileSyncIntervalNs: '500ms',
       lowStorageSpaceThreshold: 0,
@@ -89,7 +89,7 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
       await ARCHIVE_FAULTS[name]?.(this);
       await this.#advance(this.random.nextInt(FAULT_PAUSE_MAX_MS));
       if (this.random.chance(0.7)) {
-        heal(this.stage);
+        heal(this.fixture);
       }
     }
     await this.#quiesce();
@@ -107,9 +107,9 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
 
   async restartArchive(isKill: boolean): Promise<void> {
     if (isKill) {
-      this.stage.killArchive();
+      this.fixture.killArchive();
     } else {
-      await this.stage.stopArchive();
+      await this.fixture.stopArchive();
     }
     await this.#advance(this.random.nextInt(DOWN_TIME_MAX_MS));
     await this.#startArchive();
@@ -117,11 +117,11 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
 
   async losePower(fate: 'random' | 'lost' | 'kept'): Promise<void> {
     this.note('lost power', fate);
-    this.stage.losePower(fate);
+    this.fixture.losePower(fate);
     for (const stream of this.streams.values()) {
       stream.onPowerLost();
     }
-    await this.stage.startDriver();
+    await this.fixture.startDriver();
     await this.#startArchive();
     this.#startApplications();
   }
@@ -143,9 +143,9 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
 
   /** A first attempt may hit a disk error. The next one must succeed, without help. */
   async #startArchive(): Promise<void> {
-    const { faults } = this.stage.host.disk;
+    const { faults } = this.fixture.host.disk;
     if (this.random.chance(FAILING_START_RATE)) {
-      const starting = this.stage.startArchive();
+      const starting = this.fixture.startArchive();
       const target = { pathIncludes: ARCHIVE_DIRECTORY, after: this.random.nextInt(START_CALLS) };
       faults.failNext(target, this.random.pick(['EIO', 'ENOSPC']));
       try {
@@ -156,8 +156,8 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
         this.note('failed start', (error as Error).message);
       }
     }
-    heal(this.stage);
-    await this.stage.startArchive();
+    heal(this.fixture);
+    await this.fixture.startArchive();
   }
 
   #startApplications(): void {
@@ -173,11 +173,11 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
 
   #newApplication(kind: typeof RecordedPublisher | typeof RecordingReader, name: string): ArchiveApplication {
     const isRemote = this.random.chance(0.4);
-    return new kind(name, this.stage.platform(), { dependencies: this, isRemote });
+    return new kind(name, this.fixture.platform(), { dependencies: this, isRemote });
   }
 
   async #advance(durationMs: number): Promise<void> {
-    await this.stage.advance(durationMs, this.random.pick(STEPS_MS));
+    await this.fixture.advance(durationMs, this.random.pick(STEPS_MS));
     this.#check();
   }
 
@@ -189,14 +189,14 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
 
   /** Nothing fails any more. Publishers end, and readers get everything. */
   async #quiesce(): Promise<void> {
-    heal(this.stage);
+    heal(this.fixture);
     this.isEnding = true;
     const publishers = this.#applications.filter((each) => each instanceof RecordedPublisher);
     await this.#until('publishers end', () => publishers.every(({ isDone }) => isDone));
     await this.#awaitRecordingsStopped();
     // Recordings that the disk did not let the last start read are there again after this one.
-    this.stage.killArchive();
-    await this.stage.startArchive();
+    this.fixture.killArchive();
+    await this.fixture.startArchive();
     const descriptors = await this.#describeRecordings();
     for (const stream of [...this.streams.values()]) {
       this.#settle(stream, descriptors.get(stream.recordingId));
@@ -208,7 +208,7 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
     const client = await this.#connect();
     const clientCount = readers.length + 1;
     await this.#until('each client has one session', () => sessionCount(client) === clientCount);
-    await this.stage.settle(client.close());
+    await this.fixture.settle(client.close());
   }
 
   /** A failure of the disk must not leave a recording active without a publisher. */
@@ -236,14 +236,14 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
   async #describeRecordings(): Promise<ReadonlyMap<number, RecordingDescriptor>> {
     const client = await this.#connect();
     const descriptors = new Map<number, RecordingDescriptor>();
-    await this.stage.settle(
+    await this.fixture.settle(
       (async () => {
         for await (const descriptor of client.recordings()) {
           descriptors.set(descriptor.recordingId, descriptor);
         }
       })(),
     );
-    await this.stage.settle(client.close());
+    await this.fixture.settle(client.close());
     return descriptors;
   }
 
@@ -257,19 +257,19 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
           results.add(message.text(), this.streams);
         }
       })();
-      await this.stage.settle(reading, RECOVERY_TIMEOUT_MS);
-      await this.stage.settle(client.awaitDurable(stream.recordingId, stream.endPosition));
+      await this.fixture.settle(reading, RECOVERY_TIMEOUT_MS);
+      await this.fixture.settle(client.awaitDurable(stream.recordingId, stream.endPosition));
       this.#readLength += results.length;
       if (!results.hasAllOf(stream)) {
         throw new Error(`recording is not complete: ${stream.name} expected=${stream.messageCount}`);
       }
     }
-    await this.stage.settle(client.close());
+    await this.fixture.settle(client.close());
   }
 
   #connect(): Promise<ArchiveClient> {
-    const options = { platform: this.stage.platform(), aeronDirectoryName: AERON_DIRECTORY };
-    return this.stage.settle(ArchiveClient.connect(options));
+    const options = { platform: this.fixture.platform(), aeronDirectoryName: AERON_DIRECTORY };
+    return this.fixture.settle(ArchiveClient.connect(options));
   }
 
   async #until(what: string, condition: () => boolean): Promise<void> {
@@ -278,7 +278,7 @@ export class ArchiveSimulation implements SimulatedRun, ApplicationDependencies,
         const states = this.#applications.map((application) => `${application}`).join(', ');
         throw new Error(`did not come to pass: ${what}: ${states}`);
       }
-      await this.stage.tick(5);
+      await this.fixture.tick(5);
       this.#check();
     }
   }

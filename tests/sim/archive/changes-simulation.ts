@@ -34,7 +34,7 @@ interface Model {
 export class ChangesSimulation implements SimulatedRun {
   readonly world: SimulatedWorld;
   readonly #log: RunLog;
-  readonly #stage: ArchiveFixture;
+  readonly #fixture: ArchiveFixture;
   readonly #member: ProtectedFixture;
   readonly #isProtected: boolean;
   /** As in a cluster node. Otherwise only the session asks for protection. */
@@ -47,10 +47,10 @@ export class ChangesSimulation implements SimulatedRun {
   constructor(seed: number) {
     this.world = new SimulatedWorld(seed);
     this.#log = new RunLog(this.world);
-    this.#stage = new ArchiveFixture(this.world);
+    this.#fixture = new ArchiveFixture(this.world);
     this.#isProtected = this.world.random.chance(0.8);
     this.#protectsAll = this.#isProtected && seed % 2 === 0;
-    this.#member = new ProtectedFixture(this.#stage, this.#isProtected);
+    this.#member = new ProtectedFixture(this.#fixture, this.#isProtected);
   }
 
   get trace(): readonly string[] {
@@ -58,10 +58,10 @@ export class ChangesSimulation implements SimulatedRun {
   }
 
   async run(drawn: Properties = {}): Promise<RunSummary> {
-    this.#stage.properties = drawn;
+    this.#fixture.properties = drawn;
     const { random } = this.world;
-    await this.#stage.startDriver();
-    await this.#stage.startArchive({
+    await this.#fixture.startDriver();
+    await this.#fixture.startArchive({
       segmentFileLength: SEGMENT_LENGTH,
       catalogCapacity: '4k',
       protectRecordings: this.#protectsAll,
@@ -110,10 +110,10 @@ export class ChangesSimulation implements SimulatedRun {
       await this.#truncate(model, end);
     } else if (name === 'purge') {
       this.#models.delete(model);
-      await this.#stage.settle(client.purgeRecording(model.recordingId));
+      await this.#fixture.settle(client.purgeRecording(model.recordingId));
     } else if (end >= model.purgedPosition + SEGMENT_LENGTH) {
       model.purgedPosition = end - (end % SEGMENT_LENGTH);
-      await this.#stage.settle(client.purgeSegments(model.recordingId, model.purgedPosition));
+      await this.#fixture.settle(client.purgeSegments(model.recordingId, model.purgedPosition));
     }
   }
 
@@ -124,14 +124,14 @@ export class ChangesSimulation implements SimulatedRun {
     this.#models.add(model);
     if (random.chance(0.15)) {
       this.#log.note('failing sync');
-      this.#stage.host.disk.faults.failedSyncDropsData = true;
-      this.#stage.host.disk.faults.failNext(
+      this.#fixture.host.disk.faults.failedSyncDropsData = true;
+      this.#fixture.host.disk.faults.failNext(
         { operation: 'sync', pathIncludes: ARCHIVE_DIRECTORY, after: random.nextInt(6) },
         'EIO',
       );
     }
     for (let rounds = random.nextInt(12); rounds >= 0; rounds--) {
-      await (random.chance(0.3) ? this.#confirm(model) : this.#stage.tick());
+      await (random.chance(0.3) ? this.#confirm(model) : this.#fixture.tick());
       for (let count = random.nextInt(40); count >= 0; count--) {
         const text = `${this.#messageCount++}`.padEnd(random.nextInt(1300), '.');
         const end = publication.offer(text);
@@ -142,7 +142,7 @@ export class ChangesSimulation implements SimulatedRun {
 
   async #confirm(model: Model): Promise<void> {
     const waiting = this.#member.client.awaitDurable(model.recordingId, model.messages.at(-1)?.end ?? 0);
-    const position = await this.#stage.settle(
+    const position = await this.#fixture.settle(
       waiting.catch((error: Error) => void this.#log.note('refused', error.message)),
     );
     model.durablePosition = position ?? model.durablePosition;
@@ -151,12 +151,12 @@ export class ChangesSimulation implements SimulatedRun {
   async #truncate(model: Model, position: number): Promise<void> {
     model.durablePosition = Math.min(model.durablePosition, position);
     model.messages = model.messages.filter(({ end }) => end <= position);
-    await this.#stage.settle(this.#member.client.truncateRecording(model.recordingId, position));
+    await this.#fixture.settle(this.#member.client.truncateRecording(model.recordingId, position));
   }
 
   async #replicate(source: Model): Promise<void> {
     const { client } = this.#member;
-    const { controlChannel, controlStreamId } = this.#stage.archive.config;
+    const { controlChannel, controlStreamId } = this.#fixture.archive.config;
     let copy: Model | undefined;
     client.on('recordingSignal', ({ signal, recordingId }) => {
       copy ??=
@@ -164,12 +164,12 @@ export class ChangesSimulation implements SimulatedRun {
           ? { ...source, recordingId, messages: [...source.messages], durablePosition: 0 }
           : undefined;
     });
-    await this.#stage.settle(client.replicate(source.recordingId, controlStreamId, controlChannel));
-    await this.#stage.until(() => copy !== undefined);
+    await this.#fixture.settle(client.replicate(source.recordingId, controlStreamId, controlChannel));
+    await this.#fixture.until(() => copy !== undefined);
     const model = copy as unknown as Model;
     this.#models.add(model);
-    while ((await this.#stage.settle(client.getMaxRecordedPosition(model.recordingId))) === model.purgedPosition) {
-      await this.#stage.tick();
+    while ((await this.#fixture.settle(client.getMaxRecordedPosition(model.recordingId))) === model.purgedPosition) {
+      await this.#fixture.tick();
     }
     if (this.world.random.chance(0.5)) {
       await this.#confirm(model);
@@ -178,13 +178,13 @@ export class ChangesSimulation implements SimulatedRun {
 
   async #stopAll(): Promise<void> {
     const { client } = this.#member;
-    this.#stage.host.disk.faults.clear();
+    this.#fixture.host.disk.faults.clear();
     for (const model of this.#models) {
-      await this.#stage.settle(client.tryStopRecordingByIdentity(model.recordingId));
+      await this.#fixture.settle(client.tryStopRecordingByIdentity(model.recordingId));
     }
     for (const model of this.#models) {
-      await this.#stage.poll(async () => (await client.getStopPosition(model.recordingId)) >= 0);
-      const stopPosition = await this.#stage.settle(client.getStopPosition(model.recordingId));
+      await this.#fixture.poll(async () => (await client.getStopPosition(model.recordingId)) >= 0);
+      const stopPosition = await this.#fixture.settle(client.getStopPosition(model.recordingId));
       model.messages = model.messages.filter(({ end }) => end > model.purgedPosition && end <= stopPosition);
     }
   }
@@ -195,11 +195,11 @@ export class ChangesSimulation implements SimulatedRun {
     // Without the setting and without a recording, nothing shows that the directory is a protected one: see
     // docs/internals/archive.md#protected-recordings.
     const isCorrupting = this.#isProtected && random.chance(0.6) && (this.#protectsAll || this.#models.size > 0);
-    await this.#stage.advance(isCorrupting && end !== 'kill' ? CHECKPOINT_MS : random.nextInt(4));
+    await this.#fixture.advance(isCorrupting && end !== 'kill' ? CHECKPOINT_MS : random.nextInt(4));
     this.#log.note('crash', end);
     let corruptFile = '';
     await this.#member.restart(end, () => {
-      this.#stage.host.disk.faults.clear();
+      this.#fixture.host.disk.faults.clear();
       corruptFile = isCorrupting ? this.#corruptFile() : '';
     });
     for (const model of this.#models) {
@@ -229,7 +229,7 @@ export class ChangesSimulation implements SimulatedRun {
   async #check(model: Model, mayBeCorrupt: boolean): Promise<void> {
     const { recordingId } = model;
     const { client } = this.#member;
-    if ((await this.#stage.settle(client.listRecording(recordingId))) === undefined) {
+    if ((await this.#fixture.settle(client.listRecording(recordingId))) === undefined) {
       ok(model.durablePosition === 0, `lost a recording: recordingId=${recordingId}`);
       this.#models.delete(model);
       return;
@@ -244,7 +244,7 @@ export class ChangesSimulation implements SimulatedRun {
       this.#log.note('reported', corruption.reason);
       await this.#truncate(model, corruption.intactPosition);
     }
-    const stopPosition = await this.#stage.settle(client.getStopPosition(recordingId));
+    const stopPosition = await this.#fixture.settle(client.getStopPosition(recordingId));
     ok(stopPosition >= model.durablePosition, `lost data: recordingId=${recordingId} stopPosition=${stopPosition}`);
     model.messages = model.messages.filter(({ end }) => end > model.purgedPosition && end <= stopPosition);
     const texts = await this.#member.read(recordingId);

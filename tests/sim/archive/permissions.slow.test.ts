@@ -78,7 +78,7 @@ async function open(options: ArchiveOptions = {}, security = 'clients') {
     return found;
   };
   return {
-    stage: fixture,
+    fixture: fixture,
     connect,
     record,
     read: async (client: ArchiveClient, id: number) =>
@@ -134,7 +134,7 @@ const namesWith = (...needs: string[]) =>
 const each = (names: string[], outcome: string) => Object.fromEntries(names.map((name) => [name, outcome]));
 
 it('no request of another key reads, changes, finds or stops a recording, also after a compaction', async () => {
-  const { stage: fixture, connect, record, read, list, ask } = await open();
+  const { fixture, connect, record, read, list, ask } = await open();
   const [shop, guest] = [await connect('shop'), await connect('guest')];
   const { recordingId, subscriptionId } = await record(shop, 'order');
   const own = await record(guest, 'note'); // on the same channel and stream
@@ -191,7 +191,7 @@ it('no request of another key reads, changes, finds or stops a recording, also a
 });
 
 it('the archive opens no channel that the client could not use itself', async () => {
-  const { stage: fixture, connect, record, ask } = await open();
+  const { fixture, connect, record, ask } = await open();
   const [shop, guest, local] = [await connect('shop'), await connect('guest'), await connect('archive-host')];
   const { recordingId } = await record(guest, 'note');
   for (const channel of [
@@ -229,7 +229,7 @@ it('the archive opens no channel that the client could not use itself', async ()
 
 it('a grant gives its permission for its scope, and a replica only reads', async () => {
   const grants = ['guest:read:stream=1001', 'guest:change:stream=1002', 'shop:read:owner=guest'];
-  const { stage: fixture, connect, record, read, list, ask } = await open({ grants });
+  const { fixture, connect, record, read, list, ask } = await open({ grants });
   const [shop, guest, backup] = [await connect('shop'), await connect('guest'), await connect('backup')];
   const made = [
     await record(shop, 'a'),
@@ -267,7 +267,7 @@ it('an authorisation service sees stream, recording and channel, and can only na
     seen.push(...(action === ReplayRequest.templateId ? [subject] : []));
     return action !== PurgeRecordingRequest.templateId || subject.streamId !== 1001;
   };
-  const { stage: fixture, connect, record, list, ask } = await open({ authorisationService: { isAuthorised } });
+  const { fixture, connect, record, list, ask } = await open({ authorisationService: { isAuthorised } });
   const [shop, guest] = [await connect('shop'), await connect('guest')];
   for (const streamId of [1001, 1002]) {
     await fixture.settle(shop.stopRecording((await record(shop, 'order', streamId)).subscriptionId));
@@ -280,7 +280,7 @@ it('an authorisation service sees stream, recording and channel, and can only na
 });
 
 it('clients without keys can use an archive with keys that invites them, but not its key', async () => {
-  const { stage: fixture, connect, record, read, list, ask } = await open({}, 'off');
+  const { fixture, connect, record, read, list, ask } = await open({}, 'off');
   const [java, local] = [await connect('java'), await connect('archive-host')];
   const secret = await fixture.settle(local.addRecordedPublication('aeron:ipc', 5));
   const { recordingId } = await record(java, 'plain');

@@ -112,14 +112,14 @@ async function open({ hasKeys = false, ...archiveOptions }: ArchiveOptions & { h
   };
   const publish = async (client: ArchiveClient, { publication, recording }: RecordedPublication, text: string) =>
     fixture.settle(client.awaitDurable(recording.recordingId, await fixture.settle(publication.offerAsync(text))));
-  return { world, stage: fixture, start, vault, shop, client: await shop.connect(), read, publish, reports, notices };
+  return { world, fixture: fixture, start, vault, shop, client: await shop.connect(), read, publish, reports, notices };
 }
 
 const keyModes = variants([false, true], (hasKeys) => hasKeys);
 
 describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
   it('a publisher records, resumes, and resumes again after it was killed', async () => {
-    const { stage: fixture, start, shop, client, read, publish } = await open({ hasKeys });
+    const { fixture, start, shop, client, read, publish } = await open({ hasKeys });
     const first = await fixture.settle(client.addRecordedPublication(ORDERS, 1001));
     await publish(client, first, 'a');
     first.publication.close();
@@ -134,7 +134,7 @@ describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
   });
 
   it('a client behind NAT records and reads if it has a response channel', async () => {
-    const { world, stage: fixture, shop, client: direct, read, publish } = await open({ hasKeys });
+    const { world, fixture, shop, client: direct, read, publish } = await open({ hasKeys });
     await fixture.settle(direct.close());
     world.network.routers.push(new SimulatedRouter({ inside: [world.host('shop')], address: '198.51.100.1' }));
     await expect(shop.connect()).rejects.toThrow('AWAIT_CONNECT_RESPONSE');
@@ -153,7 +153,7 @@ describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
   it.each(endings)(
     'after a %s and a start, calls and loops continue within 3 s, and a publication with autoRecover loses nothing',
     async (end) => {
-      const { world, stage: fixture, start, vault, client, read } = await open({ hasKeys });
+      const { world, fixture, start, vault, client, read } = await open({ hasKeys });
       const { publication } = await fixture.settle(client.addRecordedPublication(ORDERS, 1001, { autoRecover: true }));
       let sentCount = 0;
       const sending = async (): Promise<void> => {
@@ -181,7 +181,7 @@ describe.each(keyModes)('with hasKeys=%s', (hasKeys) => {
 });
 
 it('an archive that stalls or pings rarely keeps its session, and a lost one is reported', async () => {
-  const { stage: fixture, start, vault, client, reports } = await open({ sessionLivenessCheckIntervalNs: '4s' });
+  const { fixture, start, vault, client, reports } = await open({ sessionLivenessCheckIntervalNs: '4s' });
   const { session } = client;
   await fixture.advance(4000, 5);
   vault.state.isRunning = false;
@@ -198,7 +198,7 @@ it('an archive that stalls or pings rarely keeps its session, and a lost one is 
 });
 
 it('one request acknowledges all waiting positions, and a far position blocks no other', async () => {
-  const { stage: fixture, client } = await open();
+  const { fixture, client } = await open();
   const { publication } = await fixture.settle(client.addRecordedPublication(ORDERS, 1001));
   await fixture.settle(client.awaitRecorded(0, 0));
   const request = jest.spyOn(client, 'request');
@@ -222,7 +222,7 @@ it('one request acknowledges all waiting positions, and a far position blocks no
 });
 
 it('a client that closes reports if the archive has not acknowledged its last messages', async () => {
-  const { stage: fixture, vault, client, reports } = await open();
+  const { fixture, vault, client, reports } = await open();
   const { publication } = await fixture.settle(client.addRecordedPublication(ORDERS, 1001));
   await fixture.settle(publication.offerAsync('last'));
   vault.state.isRunning = false;
@@ -231,7 +231,7 @@ it('a client that closes reports if the archive has not acknowledged its last me
 });
 
 it('a reader that gets no replay reports it, and continues when there is one', async () => {
-  const { stage: fixture, client, read, publish, reports } = await open({ maxConcurrentReplays: 1 });
+  const { fixture, client, read, publish, reports } = await open({ maxConcurrentReplays: 1 });
   await publish(client, await fixture.settle(client.addRecordedPublication(ORDERS, 1001)), 'a');
   const first = client.consume(0, { name: 'first' })[Symbol.asyncIterator]();
   await fixture.settle(first.next());
@@ -245,7 +245,7 @@ it('a reader that gets no replay reports it, and continues when there is one', a
 });
 
 it('a copy keeps its times, also when it is continued, and a consumer continues in it', async () => {
-  const { stage: fixture, start, client, read, publish } = await open();
+  const { fixture, start, client, read, publish } = await open();
   const copy = await (await start('mirror', true)).connect('mirror');
   await fixture.settle(copy.addRecordedPublication('aeron:ipc', 1000)); // so that the copy gets another id
   const now = (): Date => new Date(client.config.platform.clock.epochMs());
@@ -283,7 +283,7 @@ it('a copy keeps its times, also when it is continued, and a consumer continues 
 });
 
 it('a copy that follows an active recording gets the times of what is old, and of what is new', async () => {
-  const { stage: fixture, start, client, read, publish } = await open();
+  const { fixture, start, client, read, publish } = await open();
   const copy = await (await start('mirror', true)).connect('mirror');
   const recorded = await fixture.settle(client.addRecordedPublication(ORDERS, 1001));
   const times: Date[] = [];
@@ -301,12 +301,7 @@ it('a copy that follows an active recording gets the times of what is old, and o
 });
 
 it('an archive reports once that its age limit does not reach the last segment of a slow stream', async () => {
-  const {
-    stage: fixture,
-    client,
-    publish,
-    notices,
-  } = await open({ retentionMaxAgeNs: '3s', retentionIntervalNs: '1s' });
+  const { fixture, client, publish, notices } = await open({ retentionMaxAgeNs: '3s', retentionIntervalNs: '1s' });
   const recorded = await fixture.settle(client.addRecordedPublication(ORDERS, 1001));
   await publish(client, recorded, 'personal data');
   await fixture.advance(8000, 20);

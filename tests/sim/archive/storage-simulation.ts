@@ -45,7 +45,7 @@ const INFO = {
 interface Life {
   readonly platform: SimulatedPlatform;
   readonly catalog: Catalog;
-  readonly stage: StorageFixture;
+  readonly fixture: StorageFixture;
   readonly fileSyncLevel: number;
 }
 
@@ -130,7 +130,7 @@ export class StorageSimulation implements SimulatedRun {
       this.#checkRecording(platform, catalog, model);
     }
     const fixture = new StorageFixture(platform, DIRECTORY, config);
-    return { platform, catalog, stage: fixture, fileSyncLevel: config.fileSyncLevel };
+    return { platform, catalog, fixture: fixture, fileSyncLevel: config.fileSyncLevel };
   }
 
   #open(platform: SimulatedPlatform) {
@@ -175,7 +175,7 @@ export class StorageSimulation implements SimulatedRun {
     } else if (choice === 1) {
       const { recordingId } = random.pick(active);
       this.#log.note('stop', String(recordingId));
-      life.stage.sendToRecorder({ type: 'stopRecording', recordingId });
+      life.fixture.sendToRecorder({ type: 'stopRecording', recordingId });
     } else if (choice === 2 && stopped.length > 0) {
       this.#extend(life, random.pick(stopped));
     } else {
@@ -186,7 +186,7 @@ export class StorageSimulation implements SimulatedRun {
     }
   }
 
-  #record({ catalog, stage: fixture, fileSyncLevel }: Life): void {
+  #record({ catalog, fixture, fileSyncLevel }: Life): void {
     const startPosition = this.world.random.pick([0, 4096, 3 * TEST_TERM_LENGTH + 64]);
     const sessionId = ++this.#logCount;
     const stream = fixture.newStream({ logFile: `/dev/shm/${sessionId}`, sessionId, position: startPosition });
@@ -201,7 +201,7 @@ export class StorageSimulation implements SimulatedRun {
     model.counter = fixture.record(stream, descriptor);
   }
 
-  #extend({ catalog, stage: fixture, fileSyncLevel }: Life, model: RecordingModel): void {
+  #extend({ catalog, fixture, fileSyncLevel }: Life, model: RecordingModel): void {
     const { recordingId } = model;
     const position = catalog.find(recordingId)?.stopPosition ?? 0;
     const sessionId = ++this.#logCount;
@@ -217,7 +217,7 @@ export class StorageSimulation implements SimulatedRun {
   }
 
   /** Some passes of the agents, and what the archive's conductor does with their replies. */
-  #work({ catalog, stage: fixture, fileSyncLevel }: Life): void {
+  #work({ catalog, fixture, fileSyncLevel }: Life): void {
     for (let passes = this.world.random.nextInt(PASSES_PER_STEP_MAX); passes > 0; passes--) {
       fixture.doWork();
       this.world.step(this.world.random.pick([0, 1, 10]) * NS_PER_MS);

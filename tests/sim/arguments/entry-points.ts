@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
-import { isPublic, programOf } from '../../support/our-exports.ts';
+import { isPublic, programOf } from '../../support/public-exports.ts';
 
 const ROOT = join(__dirname, '..', '..', '..');
 const REPORTS = join(ROOT, 'tools', 'api', 'reports');

@@ -48,7 +48,7 @@ export async function openFixture() {
 
   let nextStreamId = 1000;
   return {
-    stage: fixture,
+    archiveFixture: fixture,
     options,
     errors,
     aeron,

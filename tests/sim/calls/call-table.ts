@@ -35,7 +35,7 @@ const KEEPS_NO_POSITION = { resumes: 'it resumes from no position' };
 const RESUMES = { resumes: undefined };
 const ONCE = 'it happens once in the life of its object';
 const DELIVERY = 'covered by delivery.slow.test.ts';
-const PROCESSES = 'covered by tests/system/endings.test.ts';
+const PROCESSES = 'covered by tests/system/process-exit.test.ts';
 
 const call = (prepare: NonNullable<Row['prepare']>, except: Row['except'] = {}): Row => ({
   prepare,
@@ -223,7 +223,7 @@ export const CALLS: Readonly<Record<string, Row>> = {
     NEW_POSITION,
   ),
   'RecoveringPublication.offerAsync': call(
-    async ({ stage: fixture, archive }) => {
+    async ({ archiveFixture: fixture, archive }) => {
       const { publication } = await fixture.settle(archive.addRecordedPublication(IPC, 79, { autoRecover: true }));
       return () => publication.offerAsync('x');
     },

@@ -21,11 +21,11 @@ async function prepared(fixture: CallFixture, kind: Kind): Promise<[string, Call
     }
     return [name, await prepare(fixture)];
   });
-  return await fixture.stage.settle(Promise.all(calls));
+  return await fixture.archiveFixture.settle(Promise.all(calls));
 }
 
 /** Stops the driver, and waits until the application has noticed. */
-async function loseDriver({ stage: fixture, aeron }: CallFixture): Promise<void> {
+async function loseDriver({ archiveFixture: fixture, aeron }: CallFixture): Promise<void> {
   fixture.killArchive();
   await fixture.settle(fixture.driver.close());
   await fixture.until(() => aeron.closeReason !== undefined, 1000, 50);
@@ -68,10 +68,10 @@ async function starves(fixture: CallFixture, call: Call, itemLimit: number): Pro
   void callInLoop();
   for (let turn = 0; turn < 3 && stepCount <= MAX_STEPS_PER_TURN; turn++) {
     stepCount = 0;
-    await fixture.stage.tick();
+    await fixture.archiveFixture.tick();
   }
   isOver = true;
-  await fixture.stage.tick();
+  await fixture.archiveFixture.tick();
   return stepCount > MAX_STEPS_PER_TURN;
 }
 
@@ -126,7 +126,7 @@ describe('each public call', () => {
     for (const [name, call] of calls) {
       watch(name, call);
     }
-    await fixture.stage.advance(300);
+    await fixture.archiveFixture.advance(300);
     for (const [name, outcome] of outcomes) {
       if (outcome !== 'pending') {
         outcomes.delete(name);
@@ -134,12 +134,12 @@ describe('each public call', () => {
     }
     expect(outcomes.size).toBeGreaterThan(20);
     await loseDriver(fixture);
-    await fixture.stage.until(hasResponded, 1500, 50);
+    await fixture.archiveFixture.until(hasResponded, 1500, 50);
     expect(wrong()).toEqual([]);
     for (const [name, call] of calls) {
       watch(name, call);
     }
-    await fixture.stage.until(hasResponded, 1500, 50);
+    await fixture.archiveFixture.until(hasResponded, 1500, 50);
     expect(wrong()).toEqual([]);
   });
 });
@@ -154,23 +154,23 @@ describe('a loop over a recording', () => {
   it('fails when its archive stays down', async () => {
     const fixture = await openFixture();
     const loops = Promise.all(loopsOf(fixture));
-    await fixture.stage.advance(300);
-    await fixture.stage.stopArchive();
-    await fixture.stage.advance(40_000, 100); // longer than the time for reconnecting
-    expect(await fixture.stage.settle(loops, 10)).toEqual(['ARCHIVE_DISCONNECTED', 'ARCHIVE_DISCONNECTED']);
+    await fixture.archiveFixture.advance(300);
+    await fixture.archiveFixture.stopArchive();
+    await fixture.archiveFixture.advance(40_000, 100); // longer than the time for reconnecting
+    expect(await fixture.archiveFixture.settle(loops, 10)).toEqual(['ARCHIVE_DISCONNECTED', 'ARCHIVE_DISCONNECTED']);
   });
 
   it('ends normally when the application closes its client', async () => {
     const fixture = await openFixture();
     const loops = Promise.all(loopsOf(fixture));
-    await fixture.stage.advance(300);
-    await fixture.stage.settle(fixture.archive.close());
-    expect(await fixture.stage.settle(loops, 100)).toEqual([true, true]);
+    await fixture.archiveFixture.advance(300);
+    await fixture.archiveFixture.settle(fixture.archive.close());
+    expect(await fixture.archiveFixture.settle(loops, 100)).toEqual([true, true]);
   });
 });
 
 it('a typed command keeps its timeout when one message responds to commands of two messages', async () => {
-  const { stage: fixture, typed, members } = await openFixture();
+  const { archiveFixture: fixture, typed, members } = await openFixture();
   const outcomeOf = (id: number) => typed.transfer(pay(id)).catch((error) => error.code);
   const first = [outcomeOf(1), outcomeOf(2)];
   await fixture.tick();

@@ -52,7 +52,7 @@ async function openStream(channel = CHANNEL) {
   const offerAll = (): number => Math.max(...Array.from({ length: COUNT }, () => publication.offer(MESSAGE)));
   const received = (): number => counters.getCounterValue(counterId);
   return {
-    stage: fixture,
+    archiveFixture: fixture,
     network: world.network,
     aeron,
     receiver,
@@ -80,7 +80,7 @@ const MODES: Record<string, (aeron: Aeron, publication: Publication) => Promise<
 
 describe.each(Object.entries(MODES))('%s', (_, deliver) => {
   it('ends when the receiver has everything, although a third of the datagrams is lost', async () => {
-    const { stage: fixture, network, aeron, publication, errors, offerAll, received } = await openStream();
+    const { archiveFixture: fixture, network, aeron, publication, errors, offerAll, received } = await openStream();
     network.setDefaultLink({ lossRate: 0.3, delayNs: 5e6 });
     const position = offerAll();
     expect(await fixture.settle(deliver(aeron, publication).then(received))).toBe(position);
@@ -88,7 +88,7 @@ describe.each(Object.entries(MODES))('%s', (_, deliver) => {
   });
 
   it('reports what a receiver does not get, although its status messages still arrive', async () => {
-    const { stage: fixture, network, aeron, publication, errors, offerAll } = await openStream();
+    const { archiveFixture: fixture, network, aeron, publication, errors, offerAll } = await openStream();
     network.partitionOneWay(fixture.host.addresses[0] as string, fixture.world.host('far').addresses[0] as string);
     offerAll();
     const delivering = deliver(aeron, publication).catch((error) => errors.push(error));
@@ -100,7 +100,7 @@ describe.each(Object.entries(MODES))('%s', (_, deliver) => {
 
 describe('closing a client', () => {
   it('first publishes the pending calls of offerAsync', async () => {
-    const { stage: fixture, aeron, publication, subscription, errors } = await openStream();
+    const { archiveFixture: fixture, aeron, publication, subscription, errors } = await openStream();
     let count = 0;
     subscription.startPolling(() => void count++);
     const offers = Promise.all(Array.from({ length: 400 }, () => publication.offerAsync(MESSAGE)));
@@ -110,7 +110,7 @@ describe('closing a client', () => {
   });
 
   it.each(['subscription', 'driver'])('does not wait for a receiver whose %s was closed', async (what) => {
-    const { stage: fixture, aeron, farDriver, subscription, errors, offerAll, received } = await openStream();
+    const { archiveFixture: fixture, aeron, farDriver, subscription, errors, offerAll, received } = await openStream();
     const position = offerAll();
     await fixture.until(() => received() === position);
     await (what === 'driver' ? farDriver.close() : subscription.close());
@@ -120,7 +120,7 @@ describe('closing a client', () => {
 });
 
 it('a publication that has ended does not wait for a receiver that leaves with a gap', async () => {
-  const { stage: fixture, network, aeron, publication, subscription, errors, offerAll } = await openStream();
+  const { archiveFixture: fixture, network, aeron, publication, subscription, errors, offerAll } = await openStream();
   network.setDefaultLink({ lossRate: 1 });
   offerAll();
   await fixture.advance(20);
@@ -137,7 +137,7 @@ it('a publication that has ended does not wait for a receiver that leaves with a
 
 it('a closed publication stays until it has its receipts, however short its linger time is', async () => {
   const {
-    stage: fixture,
+    archiveFixture: fixture,
     network,
     aeron,
     publication,
@@ -154,7 +154,7 @@ it('a closed publication stays until it has its receipts, however short its ling
 });
 
 it('a driver that closes does not wait for a stream that ends meanwhile', async () => {
-  const { stage: fixture, publication, subscription, offerAll, received } = await openStream();
+  const { archiveFixture: fixture, publication, subscription, offerAll, received } = await openStream();
   const position = offerAll();
   await fixture.until(() => received() === position);
   subscription.close();
@@ -168,14 +168,18 @@ it('a driver that closes does not wait for a stream that ends meanwhile', async 
 });
 
 it('a flush does not wait for a destination that was removed', async () => {
-  const { stage: fixture, publication, offerAll } = await openStream('aeron:udp?control-mode=manual|term-length=256k');
+  const {
+    archiveFixture: fixture,
+    publication,
+    offerAll,
+  } = await openStream('aeron:udp?control-mode=manual|term-length=256k');
   await fixture.settle(publication.removeDestination(DESTINATION));
   expect(offerAll()).toBeGreaterThan(0);
   await fixture.settle(publication.flush({ timeoutMs: 100 }));
 });
 
 it('a responder that drains responds to the requests that it is handling', async () => {
-  const { stage: fixture, aeron, receiver, errors } = await openStream();
+  const { archiveFixture: fixture, aeron, receiver, errors } = await openStream();
   const near = fixture.host.name;
   const channels = {
     requestChannel: `aeron:udp?endpoint=${near}:9001|term-length=64k`,
@@ -199,7 +203,7 @@ it('a responder that drains responds to the requests that it is handling', async
 });
 
 it('a requester that stops reading delays no other', async () => {
-  const { stage: fixture, aeron } = await openFixture();
+  const { archiveFixture: fixture, aeron } = await openFixture();
   const channels = {
     requestChannel: 'aeron:ipc?term-length=1m',
     requestStreamId: 50,
@@ -223,7 +227,7 @@ it('a requester that stops reading delays no other', async () => {
 });
 
 it('closing an archive client waits until its publications are recorded', async () => {
-  const { stage: fixture, archive, errors } = await openFixture();
+  const { archiveFixture: fixture, archive, errors } = await openFixture();
   const { publication, recording } = await fixture.settle(archive.addRecordedPublication(IPC, 60));
   const position = await fixture.settle(
     publication.offerAsync(MESSAGE).then(async () => {
@@ -241,7 +245,7 @@ it('closing an archive client waits until its publications are recorded', async 
 });
 
 it.each(['flush', 'close'] as const)('ClusterClient.%s waits until the leader has the messages', async (name) => {
-  const { stage: fixture, cluster, members, errors } = await openFixture();
+  const { archiveFixture: fixture, cluster, members, errors } = await openFixture();
   fixture.world.network.setLoopback({ lossRate: 0.3, delayNs: 5e6 });
   const offers = Array.from({ length: COUNT }, () => cluster.offerAsync('x'.repeat(1000)));
   await fixture.settle(Promise.all([cluster[name](), ...offers]));

@@ -149,7 +149,7 @@ describe('a call that waits', () => {
     '%s ends after the time that a string specifies, and rejects a malformed one',
     async (_, call) => {
       const { clock } = fixture.aeron.platform;
-      const outcomeOf = (text: string) => fixture.stage.settle(call(fixture, text).then(String, String));
+      const outcomeOf = (text: string) => fixture.archiveFixture.settle(call(fixture, text).then(String, String));
       expect(await outcomeOf('soon')).toMatch(/a duration such as .*imeoutMs="?soon/);
       const startNs = clock.nanoTime();
       expect(await outcomeOf('300000us')).toMatch(/timeoutMs=300|offer timed out/);
@@ -165,7 +165,7 @@ describe('a channel that leaves this process has only the units that Java knows'
     'aeron:udp?control=localhost:7777|control-mode=dynamic|linger=60s|term-length=1m|alias=1d|fc=min,t:7200s,g:/1';
 
   it('for a driver', async () => {
-    const { aeron, stage: harness } = fixture;
+    const { aeron, archiveFixture: harness } = fixture;
     const { positionLimitId } = await harness.settle(aeron.addPublication(given, 5));
     expect(aeron.countersReader.getCounterLabel(positionLimitId)).toContain(sent);
   });

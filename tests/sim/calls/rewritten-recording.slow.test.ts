@@ -104,14 +104,14 @@ async function openFixture() {
       await withoutArchive(() => undefined);
     },
   };
-  return { stage: fixture, client: () => archive, record, stop, accidents };
+  return { archiveFixture: fixture, client: () => archive, record, stop, accidents };
 }
 
 type Fixture = Awaited<ReturnType<typeof openFixture>>;
 /** Takes the next messages. Between two calls the reader does nothing. */
 type Take = (count: number) => Promise<string[]>;
 
-function taking({ stage: fixture }: Fixture, messages: AsyncIterable<{ text(): string }>): Take {
+function taking({ archiveFixture: fixture }: Fixture, messages: AsyncIterable<{ text(): string }>): Take {
   const iterator = messages[Symbol.asyncIterator]();
   return async (count) => {
     const texts: string[] = [];
@@ -137,11 +137,11 @@ function restarting(fixture: Fixture, stored: { text?: string | undefined } = {}
       }
       return texts;
     };
-    return fixture.stage.settle(run(), 10_000);
+    return fixture.archiveFixture.settle(run(), 10_000);
   };
 }
 
-function persistent({ stage: fixture }: Fixture): Take {
+function persistent({ archiveFixture: fixture }: Fixture): Take {
   const subscription = PersistentSubscription.create({
     archive: { aeron: fixture.connect(), messageTimeoutNs: '1s' },
     recordingId: 0,
@@ -233,14 +233,14 @@ describe('a reader of a recording', () => {
 
   it('fails also if it started at `now`, and has not got a message yet', async () => {
     const fixture = await openFixture();
-    fixture.stage.host.disk.faults.syncMs = 0;
+    fixture.archiveFixture.host.disk.faults.syncMs = 0;
     const options = { name: 'a', checkpoints: '/checkpoints', from: 'now' } as const;
     const abort = new AbortController();
     const first = taking(
       fixture,
       fixture.client().consume(0, { ...options, signal: abort.signal }),
     )(1).catch(() => 'ended');
-    await fixture.stage.advance(300);
+    await fixture.archiveFixture.advance(300);
     abort.abort();
     expect(await first).toBe('ended');
     await fixture.accidents['a truncation']();
@@ -250,7 +250,7 @@ describe('a reader of a recording', () => {
 
   it('fails when a new archive reuses the id of a finished recording later on', async () => {
     const fixture = await openFixture();
-    const { stage: harness } = fixture;
+    const { archiveFixture: harness } = fixture;
     const options = { name: 'a', checkpoints: '/checkpoints', saveIntervalMs: 10 };
     harness.host.disk.faults.syncMs = 0;
     await fixture.stop();
@@ -281,7 +281,7 @@ it.each([...Object.keys(GROWTHS), 'continues the old one'])(
   'a replication compares its copy with a recording that %s',
   async (growth) => {
     const fixture = await openFixture();
-    const { stage: harness } = fixture;
+    const { archiveFixture: harness } = fixture;
     const controlChannel = 'aeron:udp?endpoint=localhost:8110';
     harness.host.disk.faults.syncMs = 0;
     await harness.startOtherArchive({ controlChannel, localControlStreamId: 110 });

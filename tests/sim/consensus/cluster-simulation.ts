@@ -33,7 +33,7 @@ interface FaultRates {
 }
 
 export class ClusterSimulation implements SimulatedRun {
-  readonly stage: ConsensusFixture;
+  readonly fixture: ConsensusFixture;
   readonly #restartMs = new Map<number, number>();
   readonly #hasSlowDisks: boolean;
   #operationCount = 0;
@@ -42,56 +42,56 @@ export class ClusterSimulation implements SimulatedRun {
     const memberCount = options.memberCount ?? [3, 5, 3, 7, 3][seed % 5] ?? 3;
     const settings = seed % 2 === 0 ? {} : { minLeaderTimeoutMs: 300 };
     this.#hasSlowDisks = seed % 3 === 0;
-    this.stage = new ConsensusFixture(seed, { settings, ...options, memberCount });
+    this.fixture = new ConsensusFixture(seed, { settings, ...options, memberCount });
   }
 
   get world(): { readonly nowNs: number } {
-    return { nowNs: this.stage.nowMs * 1e6 };
+    return { nowNs: this.fixture.nowMs * 1e6 };
   }
 
   get trace(): readonly string[] {
-    return this.stage.trace;
+    return this.fixture.trace;
   }
 
   async run(): Promise<RunSummary> {
-    const { memberIds } = this.stage;
+    const { memberIds } = this.fixture;
     for (const memberId of memberIds) {
-      this.stage.start(memberId);
+      this.fixture.start(memberId);
     }
     for (let phase = 0; phase < PHASES; phase++) {
       this.#disturb();
       this.#recover();
     }
-    return this.stage.summary;
+    return this.fixture.summary;
   }
 
   #disturb(): void {
-    const { network, random } = this.stage;
+    const { network, random } = this.fixture;
     const faultRates: FaultRates = {
       crashRate: random.pick([0, 0.002, 0.01]),
       cutRate: random.pick([0, 0.005, 0.02]),
       healRate: random.pick([0.01, 0.05]),
       stallRate: random.pick([0, 0.005]),
-      controlRate: this.stage.javaMemberIds.length > 0 ? 0 : random.pick([0, 0.005]),
+      controlRate: this.fixture.javaMemberIds.length > 0 ? 0 : random.pick([0, 0.005]),
     };
-    this.stage.isStormy = random.chance(0.3);
-    this.stage.operationFailureRate = random.pick([0, 0, 0.1, 0.5]);
+    this.fixture.isStormy = random.chance(0.3);
+    this.fixture.operationFailureRate = random.pick([0, 0, 0.1, 0.5]);
     network.lossRate = random.pick([0, 0.02, 0.2]);
     network.duplicateRate = random.pick([0, 0.05]);
     network.staleMaxMs = random.pick([10, 2000]);
     network.delayMaxMs = random.pick([1, 20, 100]);
-    this.stage.strikeRate = random.pick([0, 0.0002, 0.002]);
-    for (const memberId of this.stage.memberIds) {
-      this.stage.clockRates[memberId] = random.pick([1, 1, 0.9, 1.1]);
+    this.fixture.strikeRate = random.pick([0, 0.0002, 0.002]);
+    for (const memberId of this.fixture.memberIds) {
+      this.fixture.clockRates[memberId] = random.pick([1, 1, 0.9, 1.1]);
       if (this.#hasSlowDisks) {
-        this.stage.count('slow disk');
-        this.stage.syncsMs[memberId] = random.pick(SYNCS_MS);
+        this.fixture.count('slow disk');
+        this.fixture.syncsMs[memberId] = random.pick(SYNCS_MS);
       }
       if (random.chance(0.1)) {
-        this.stage.blockedLogSenders.add(memberId);
+        this.fixture.blockedLogSenders.add(memberId);
       }
     }
-    for (const disk of this.stage.disks) {
+    for (const disk of this.fixture.disks) {
       disk.isLow = random.chance(0.1);
     }
     for (let step = 0; step < STEPS_PER_PHASE; step++) {
@@ -99,21 +99,21 @@ export class ClusterSimulation implements SimulatedRun {
       this.#maintain();
       this.#restart();
       this.#request();
-      this.stage.step();
+      this.fixture.step();
     }
   }
 
   #act({ controlRate, crashRate, cutRate, healRate, stallRate }: FaultRates): void {
-    const { network, processes, random } = this.stage;
+    const { network, processes, random } = this.fixture;
     const process = processes.length > 0 ? random.pick(processes) : undefined;
     if (process !== undefined && random.chance(crashRate)) {
       const kind = random.pick(['kill', 'power'] as const);
-      this.stage.count(`crash by ${kind}`);
-      this.stage.crash(process.memberId, kind);
+      this.fixture.count(`crash by ${kind}`);
+      this.fixture.crash(process.memberId, kind);
     }
     if (process !== undefined && random.chance(stallRate)) {
-      this.stage.count('stall');
-      process.stalledUntilMs = this.stage.nowMs + random.nextInt(1500);
+      this.fixture.count('stall');
+      process.stalledUntilMs = this.fixture.nowMs + random.nextInt(1500);
       process.slownessMaxMs = random.pick([5, 100, 800]);
       process.service.speed = random.pick([1, 1000]);
     }
@@ -133,30 +133,30 @@ export class ClusterSimulation implements SimulatedRun {
    * members have joined it.
    */
   #maintain(): void {
-    const { disks, memberIds, random, javaMemberIds } = this.stage;
+    const { disks, memberIds, random, javaMemberIds } = this.fixture;
     if (javaMemberIds.length > 0) {
       return;
     }
-    for (const leader of random.chance(LEADERSHIP_TRANSFER_RATE) ? this.stage.leaders : []) {
-      this.stage.count('leadership transfer');
+    for (const leader of random.chance(LEADERSHIP_TRANSFER_RATE) ? this.fixture.leaders : []) {
+      this.fixture.count('leadership transfer');
       leader.transferLeadership(random.pick([-1, ...memberIds]));
     }
     if (
       random.chance(NEW_DISK_RATE) &&
       disks.every(({ isRejoining, syncedPosition }) => !isRejoining && syncedPosition > 0)
     ) {
-      this.stage.count('disk replaced');
-      this.stage.replaceDisk(random.pick(memberIds));
+      this.fixture.count('disk replaced');
+      this.fixture.replaceDisk(random.pick(memberIds));
     }
   }
 
   #control(): void {
-    const { random } = this.stage;
-    for (const leader of this.stage.leaders) {
+    const { random } = this.fixture;
+    for (const leader of this.fixture.leaders) {
       leader.control = random.pick(CONTROLS);
-      this.stage.count(leader.control);
+      this.fixture.count(leader.control);
     }
-    for (const { control, rules } of this.stage.processes) {
+    for (const { control, rules } of this.fixture.processes) {
       if (rules.moduleState === 'SUSPENDED' && control === undefined) {
         this.#resume();
       }
@@ -164,7 +164,7 @@ export class ClusterSimulation implements SimulatedRun {
   }
 
   #resume(): void {
-    for (const process of this.stage.processes) {
+    for (const process of this.fixture.processes) {
       if (process.rules.role === 'LEADER' && process.rules.moduleState === 'SUSPENDED') {
         process.control = 'RESUME';
       }
@@ -173,9 +173,9 @@ export class ClusterSimulation implements SimulatedRun {
 
   /** One direction, one member, or two sides. */
   #cut(): void {
-    const { memberIds, network, random } = this.stage;
+    const { memberIds, network, random } = this.fixture;
     const kind = random.pick(['link', 'deaf', 'mute', 'sides'] as const);
-    this.stage.count(`cut: ${kind}`);
+    this.fixture.count(`cut: ${kind}`);
     const chosen = random.pick(memberIds);
     const sides = memberIds.map(() => random.chance(0.5));
     for (const from of memberIds) {
@@ -194,9 +194,9 @@ export class ClusterSimulation implements SimulatedRun {
   }
 
   #restart(): void {
-    const { memberIds, nowMs, random } = this.stage;
+    const { memberIds, nowMs, random } = this.fixture;
     for (const memberId of memberIds) {
-      if (this.stage.processOf(memberId) !== undefined) {
+      if (this.fixture.processOf(memberId) !== undefined) {
         continue;
       }
       const dueMs = this.#restartMs.get(memberId);
@@ -204,14 +204,14 @@ export class ClusterSimulation implements SimulatedRun {
         this.#restartMs.set(memberId, nowMs + random.nextInt(random.pick([50, RESTART_MAX_MS])));
       } else if (nowMs >= dueMs) {
         this.#restartMs.delete(memberId);
-        this.stage.start(memberId);
+        this.fixture.start(memberId);
       }
     }
   }
 
   #request(): void {
-    const { checks, random } = this.stage;
-    for (const leader of this.stage.leaders) {
+    const { checks, random } = this.fixture;
+    for (const leader of this.fixture.leaders) {
       if (random.chance(0.3)) {
         const operationId = ++this.#operationCount;
         const value = random.chance(0.5) ? operationId : undefined;
@@ -222,17 +222,17 @@ export class ClusterSimulation implements SimulatedRun {
 
   /** (e): the faults end, and soon clients are served and all members are in sync. */
   #recover(): void {
-    const { checks, memberIds, network } = this.stage;
+    const { checks, memberIds, network } = this.fixture;
     network.heal();
     network.lossRate = 0;
     network.duplicateRate = 0;
     network.delayMaxMs = 1;
-    this.stage.syncsMs.fill(0);
-    this.stage.strikeRate = 0;
-    this.stage.isStormy = false;
-    this.stage.blockedLogSenders.clear();
-    this.stage.operationFailureRate = 0;
-    for (const process of this.stage.processes) {
+    this.fixture.syncsMs.fill(0);
+    this.fixture.strikeRate = 0;
+    this.fixture.isStormy = false;
+    this.fixture.blockedLogSenders.clear();
+    this.fixture.operationFailureRate = 0;
+    for (const process of this.fixture.processes) {
       process.stalledUntilMs = 0;
       process.slownessMaxMs = 5;
       process.service.speed = 1000;
@@ -244,22 +244,22 @@ export class ClusterSimulation implements SimulatedRun {
       this.#request();
       return checks.acknowledgedCount > acknowledgedCount + 5;
     };
-    this.stage.runUntil(isServing, RECOVERY_MAX_MS, 'a leader that serves clients');
-    this.stage.runUntil(() => this.#areCaughtUp(), RECOVERY_MAX_MS, 'the same log on all members');
-    if (this.stage.random.chance(LOST_DISK_RATE)) {
-      const memberId = this.stage.random.pick(memberIds);
-      this.stage.count('disk lost');
-      this.stage.crash(memberId, 'power');
-      this.stage.disks[memberId]?.loseEverything();
-      this.stage.runUntil(() => this.#areCaughtUp(), RECOVERY_MAX_MS, 'the same log on a member with a new disk');
+    this.fixture.runUntil(isServing, RECOVERY_MAX_MS, 'a leader that serves clients');
+    this.fixture.runUntil(() => this.#areCaughtUp(), RECOVERY_MAX_MS, 'the same log on all members');
+    if (this.fixture.random.chance(LOST_DISK_RATE)) {
+      const memberId = this.fixture.random.pick(memberIds);
+      this.fixture.count('disk lost');
+      this.fixture.crash(memberId, 'power');
+      this.fixture.disks[memberId]?.loseEverything();
+      this.fixture.runUntil(() => this.#areCaughtUp(), RECOVERY_MAX_MS, 'the same log on a member with a new disk');
     }
   }
 
   #areCaughtUp(): boolean {
     this.#restart();
-    const { memberIds, processes } = this.stage;
-    const { endPosition } = this.stage.checks.applied;
-    const isQuiet = this.stage.leaders.every(({ publication }) => publication?.log.endPosition === endPosition);
+    const { memberIds, processes } = this.fixture;
+    const { endPosition } = this.fixture.checks.applied;
+    const isQuiet = this.fixture.leaders.every(({ publication }) => publication?.log.endPosition === endPosition);
     return (
       isQuiet &&
       processes.length === memberIds.length &&

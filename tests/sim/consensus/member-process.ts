@@ -38,7 +38,7 @@ export class MemberProcess {
   /** Members to which this one replays its log. */
   readonly replayedTo = new Set<number>();
   hasEnded = false;
-  readonly #stage: ConsensusFixture;
+  readonly #fixture: ConsensusFixture;
   readonly #inputs: Input[] = [];
   /** Until the sync of a vote or a term has ended, the member has no duty cycle, and its messages do not leave. */
   #blockedUntilMs = 0;
@@ -58,7 +58,7 @@ export class MemberProcess {
   #reportedRecorded = -1;
 
   constructor(fixture: ConsensusFixture, settings: ConsensusSettings, disk: MemberDisk) {
-    this.#stage = fixture;
+    this.#fixture = fixture;
     this.#electionTimeoutMs = settings.electionTimeoutMs;
     this.disk = disk;
     this.memberId = settings.memberId;
@@ -79,7 +79,7 @@ export class MemberProcess {
   }
 
   work(): void {
-    if (this.#stage.nowMs < Math.max(this.stalledUntilMs, this.#blockedUntilMs)) {
+    if (this.#fixture.nowMs < Math.max(this.stalledUntilMs, this.#blockedUntilMs)) {
       return;
     }
     this.#record();
@@ -93,14 +93,14 @@ export class MemberProcess {
     this.handle({
       type: 'localStatus',
       syncMs: this.#syncMs,
-      intervalMs: this.#stage.nowMs - this.#workedAtMs,
+      intervalMs: this.#fixture.nowMs - this.#workedAtMs,
       diskLevel: this.disk.isLow ? 1 : 0,
       hasClientContact: false,
       hasSnapshotAdvanced: false,
       publishedPosition: this.publication?.log.endPosition ?? 0,
       receivesLiveLog: this.#image?.hasLiveLog === true,
     });
-    this.#workedAtMs = this.#stage.nowMs;
+    this.#workedAtMs = this.#fixture.nowMs;
     if (!this.#defersToPreferred()) {
       this.handle({ type: 'tick' });
     }
@@ -108,12 +108,13 @@ export class MemberProcess {
 
   /** A member campaigns only at a tick. So it gets none for a while, if the script prefers another leader. */
   #defersToPreferred(): boolean {
-    const { nowMs, preferredLeaderId = this.memberId } = this.#stage;
+    const { nowMs, preferredLeaderId = this.memberId } = this.#fixture;
     if (this.rules.electionState !== 'NOMINATE' || this.rules instanceof JavaRules) {
       this.#nominatedMs = nowMs;
       return false;
     }
-    const hasCompetitor = preferredLeaderId !== this.memberId && this.#stage.processOf(preferredLeaderId) !== undefined;
+    const hasCompetitor =
+      preferredLeaderId !== this.memberId && this.#fixture.processOf(preferredLeaderId) !== undefined;
     return hasCompetitor && nowMs - this.#nominatedMs < this.#electionTimeoutMs;
   }
 
@@ -124,8 +125,8 @@ export class MemberProcess {
     }
     this.#isStepping = true;
     for (let next = this.#inputs.shift(); next !== undefined && !this.hasEnded; next = this.#inputs.shift()) {
-      for (const effect of this.rules.step(this.#stage.clockOf(this.memberId), next)) {
-        if (this.#stage.strikes(this, effect)) {
+      for (const effect of this.rules.step(this.#fixture.clockOf(this.memberId), next)) {
+        if (this.#fixture.strikes(this, effect)) {
           break;
         }
         this.#carryOut(effect);
@@ -148,16 +149,16 @@ export class MemberProcess {
   }
 
   get #syncMs(): number {
-    return this.#stage.syncsMs[this.memberId] ?? 0;
+    return this.#fixture.syncsMs[this.memberId] ?? 0;
   }
 
   #blockForSync(): void {
-    this.#blockedUntilMs = Math.max(this.#stage.nowMs, this.#blockedUntilMs) + this.#syncMs;
+    this.#blockedUntilMs = Math.max(this.#fixture.nowMs, this.#blockedUntilMs) + this.#syncMs;
   }
 
   #carryOut(effect: Effect): void {
     const { disk, memberId } = this;
-    const fixture = this.#stage;
+    const fixture = this.#fixture;
     switch (effect.type) {
       case 'send':
         fixture.network.send(Math.max(fixture.nowMs, this.#blockedUntilMs), memberId, effect.memberId, effect.message);
@@ -274,41 +275,41 @@ export class MemberProcess {
 
   /** A log operation that ends after some time, or fails: a port is taken, a name is not known, the driver is busy. */
   #after(finish: Task): void {
-    const doesFail = this.#stage.random.chance(this.#stage.operationFailureRate);
+    const doesFail = this.#fixture.random.chance(this.#fixture.operationFailureRate);
     const fail = (): Input => ({ type: 'logFailed', reason: 'an operation failed', isEndOfStream: false });
     this.#operation = this.#delayed(doesFail ? fail : finish);
   }
 
   #delayed(finish: Task): Task {
-    const { nowMs, random } = this.#stage;
+    const { nowMs, random } = this.#fixture;
     const dueMs = nowMs + random.nextInt(this.slownessMaxMs + 1);
-    return () => (this.#stage.nowMs >= dueMs ? finish() : undefined);
+    return () => (this.#fixture.nowMs >= dueMs ? finish() : undefined);
   }
 
   #closeLog(truncatePosition: number, truncateTermId: number): void {
     const { disk, memberId } = this;
     this.#isReading = false;
     this.replayedTo.clear();
-    this.#stage.close(this.publication, 'ended');
+    this.#fixture.close(this.publication, 'ended');
     // While a slow member truncates its log, a later leader may commit the same entries with a quorum of others.
     // Nothing is lost then.
-    const appliedPosition = this.#stage.checks.applied.endPosition;
+    const appliedPosition = this.#fixture.checks.applied.endPosition;
     this.#operation = this.#delayed(() => {
       this.#isRecording = false;
       this.#image = undefined;
       this.publication = undefined;
       disk.syncLog();
       if (truncatePosition !== -1) {
-        this.#stage.count('log cut');
-        this.#stage.note(memberId, `cuts its log at ${truncatePosition}, term ${truncateTermId}`);
+        this.#fixture.count('log cut');
+        this.#fixture.note(memberId, `cuts its log at ${truncatePosition}, term ${truncateTermId}`);
         const removed = disk.truncateLog(truncatePosition);
-        if (!this.#stage.burnFuse(this, 'disk write')) {
+        if (!this.#fixture.burnFuse(this, 'disk write')) {
           disk.truncateTerms(truncateTermId);
-          this.#stage.burnFuse(this, 'disk write');
+          this.#fixture.burnFuse(this, 'disk write');
         }
         // A Java member may have recorded entries that it has not acknowledged, and then forget their term.
-        if (!this.#stage.javaMemberIds.includes(memberId)) {
-          this.#stage.checks.onTruncated(
+        if (!this.#fixture.javaMemberIds.includes(memberId)) {
+          this.#fixture.checks.onTruncated(
             memberId,
             removed.filter(({ startPosition }) => startPosition < appliedPosition),
           );
@@ -325,19 +326,19 @@ export class MemberProcess {
         publication,
         hasCatchup: isCatchup,
         hasLiveLog: !isCatchup,
-        lastContactMs: this.#stage.nowMs,
+        lastContactMs: this.#fixture.nowMs,
       };
       this.#isReading = true;
       return { type: 'logJoined' };
     };
     const find = (): Publication | undefined => {
-      const publication = this.#stage.publicationOf(leaderMemberId, this.memberId);
+      const publication = this.#fixture.publicationOf(leaderMemberId, this.memberId);
       return publication?.sessionId === logSessionId ? publication : undefined;
     };
     if (isCatchup) {
       const awaitReplay = this.#delayed(() => {
         const publication = find();
-        const isReplayed = this.#stage.processOf(leaderMemberId)?.replayedTo.has(this.memberId) === true;
+        const isReplayed = this.#fixture.processOf(leaderMemberId)?.replayedTo.has(this.memberId) === true;
         return publication !== undefined && isReplayed ? begin(publication) : undefined;
       });
       this.#after(() => {
@@ -369,7 +370,7 @@ export class MemberProcess {
 
   #copy({ leaderMemberId, stopPosition }: ReplicateLog): Input | undefined {
     const { log } = this.disk;
-    const source = this.#stage.reachableProcess(leaderMemberId, this.memberId)?.disk.log;
+    const source = this.#fixture.reachableProcess(leaderMemberId, this.memberId)?.disk.log;
     for (let count = 0; count < COPY_RATE && log.endPosition < stopPosition; count++) {
       const entry = source?.at(log.endPosition);
       if (entry === undefined) {
@@ -393,7 +394,7 @@ export class MemberProcess {
     const startPosition = publication.log.endPosition;
     const endPosition = startPosition + ENTRY_LENGTH;
     const { leadershipTermId } = rules;
-    const publishedMs = this.#stage.nowMs;
+    const publishedMs = this.#fixture.nowMs;
     publication.log.push({ startPosition, endPosition, leadershipTermId, content, publishedMs });
     return endPosition;
   }
@@ -401,7 +402,7 @@ export class MemberProcess {
   /** What the archive does: writes what is published or received, and syncs it a little later. */
   #record(): void {
     const { log } = this.disk;
-    const { nowMs, random } = this.#stage;
+    const { nowMs, random } = this.#fixture;
     if (random.chance(0.8) && nowMs >= this.#logSyncedMs + this.#syncMs) {
       this.disk.syncLog();
       this.#logSyncedMs = nowMs;
@@ -423,14 +424,14 @@ export class MemberProcess {
   #receive(image: LogImage, position: number): void {
     const { publication } = image;
     const { leaderMemberId, state } = publication;
-    const { nowMs } = this.#stage;
-    const isConnected = this.#stage.network.isConnected(leaderMemberId, this.memberId) && state !== 'lost';
+    const { nowMs } = this.#fixture;
+    const isConnected = this.#fixture.network.isConnected(leaderMemberId, this.memberId) && state !== 'lost';
     if (isConnected) {
       image.lastContactMs = nowMs;
-      const leader = this.#stage.processOf(leaderMemberId);
+      const leader = this.#fixture.processOf(leaderMemberId);
       const isReplayed = image.hasCatchup && leader?.replayedTo.has(this.memberId) === true;
       this.#recordFrom((from) => {
-        if (this.#stage.blockedLogSenders.has(leaderMemberId)) {
+        if (this.#fixture.blockedLogSenders.has(leaderMemberId)) {
           return undefined;
         }
         const live = image.hasLiveLog ? publication.log.at(from) : undefined;
@@ -497,7 +498,7 @@ export class MemberProcess {
       return;
     }
     const { memberId, rules } = this;
-    const { checks, nowMs } = this.#stage;
+    const { checks, nowMs } = this.#fixture;
     if (this.disk.log.endPosition < rules.commitPosition && this.service.position < rules.commitPosition) {
       throw new Error(`(a) member ${memberId} has lost committed entries: commitPosition=${rules.commitPosition}`);
     }
@@ -505,7 +506,7 @@ export class MemberProcess {
       checks.onApplied(memberId, entry);
       const isOwn = rules.role === 'LEADER' && entry.leadershipTermId === rules.leadershipTermId;
       if (isOwn && entry.content.type === 'operation') {
-        this.#stage.respond(memberId, entry, entry.content.operation, result);
+        this.#fixture.respond(memberId, entry, entry.content.operation, result);
       }
     });
     if (acknowledgement !== undefined) {

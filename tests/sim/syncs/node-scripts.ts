@@ -5,9 +5,9 @@ import { AeronArchive } from '@aeron/archive/low-level';
 import { storedRecordings } from '@aeron/archive/storage/stored-recordings';
 import { Aeron } from '@aeron/client';
 import { readNewestCopy, validEntries } from '@aeron/cluster/files/member-record';
-import { BackupDirectory } from '@aeron/cluster/points/backup-directory';
-import { partsOf } from '@aeron/cluster/points/manifest';
 import { MessageWriter } from '@aeron/cluster/protocol/message-writer';
+import { BackupDirectory } from '@aeron/cluster/restore-points/backup-directory';
+import { partsOf } from '@aeron/cluster/restore-points/manifest';
 import type { Platform } from '@aeron/core/internal';
 import { BACKUP, VAULT } from '../cluster-nodes/backup/backup-fixture.ts';
 import { type BackupHost, onBackupHost } from '../cluster-nodes/backup/backup-host.ts';
@@ -22,7 +22,7 @@ const NO_SNAPSHOT = 'vote=\\S+( term:\\S+)+';
 
 const readMember = (platform: Platform): string => describeMember(openMember(platform, CLUSTER));
 
-async function runTool({ stage: fixture }: BackupHost, command: string): Promise<void> {
+async function runTool({ fixture }: BackupHost, command: string): Promise<void> {
   expect(await fixture.tool('node0', CLUSTER, [command])).toMatch(/^0 /);
 }
 
@@ -68,21 +68,18 @@ export const NODE_SCRIPTS: readonly Script[] = [
       title: `a listed snapshot has waited for the sync of ${slowPath}, even at sync level 0`,
       needs: [],
       run: (cuts) =>
-        onBackupHost(
-          { seed: 1, properties: { 'aeron.archive.file.sync.level': '0' } },
-          async ({ stage: fixture }, site) => {
-            const { cluster, leader } = site;
-            leader.host.disk.faults.extraSyncMs = (path) => (path === slowPath ? 2000 : 0);
-            await site.append('a', 1000);
-            await cluster.until(() => cluster.requestSnapshot());
-            await cluster.until(() => fixture.entries('node0', CLUSTER).some(({ type }) => type === 'SNAPSHOT'));
-            cuts.watch(
-              leader.host,
-              (platform) => `${readSnapshots(platform)} fileLength=${platform.files.length(pathOf('a'))}`,
-            );
-            cuts.confirm('sets=1 fileLength=1000');
-          },
-        ),
+        onBackupHost({ seed: 1, properties: { 'aeron.archive.file.sync.level': '0' } }, async ({ fixture }, site) => {
+          const { cluster, leader } = site;
+          leader.host.disk.faults.extraSyncMs = (path) => (path === slowPath ? 2000 : 0);
+          await site.append('a', 1000);
+          await cluster.until(() => cluster.requestSnapshot());
+          await cluster.until(() => fixture.entries('node0', CLUSTER).some(({ type }) => type === 'SNAPSHOT'));
+          cuts.watch(
+            leader.host,
+            (platform) => `${readSnapshots(platform)} fileLength=${platform.files.length(pathOf('a'))}`,
+          );
+          cuts.confirm('sets=1 fileLength=1000');
+        }),
     }),
   ),
   {
@@ -158,7 +155,7 @@ export const NODE_SCRIPTS: readonly Script[] = [
         await archive.purgeRecording(recordingId);
       }
       await runTool(vault, 'validate-recording-log');
-      await vault.site.cluster.until(() => vault.stage.entries('node0', CLUSTER).some(({ isValid }) => !isValid));
+      await vault.site.cluster.until(() => vault.fixture.entries('node0', CLUSTER).some(({ isValid }) => !isValid));
       cuts.confirm(NO_SNAPSHOT);
     }),
   },
@@ -181,7 +178,7 @@ export const NODE_SCRIPTS: readonly Script[] = [
   {
     title: 'the snapshots that a ClusterBackup has copied survive',
     needs: [],
-    run: afterSnapshot(async ({ stage: fixture, host }, cuts) => {
+    run: afterSnapshot(async ({ fixture, host }, cuts) => {
       await fixture.startArchive();
       fixture.turnMs = 16; // The script must see the copies before the backup's next change, which would sync them too.
       await fixture.startBackup();
@@ -195,7 +192,7 @@ export const NODE_SCRIPTS: readonly Script[] = [
     needs: [],
     run: afterSnapshot(
       async (vault, cuts) => {
-        const { stage: fixture, site } = vault;
+        const { fixture, site } = vault;
         const { cluster, leader } = site;
         const entries = () => fixture.entries('node0', CLUSTER);
         await runTool(vault, 'standby-snapshot');

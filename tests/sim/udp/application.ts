@@ -14,7 +14,7 @@ import type { DriverNode } from '../nodes/driver-node.ts';
 import { Publisher } from '../nodes/publisher.ts';
 import { Subscriber } from '../nodes/subscriber.ts';
 import { DRIVER_TIMEOUT_MS, TRANSIENT_PROBLEMS } from './driver-options.ts';
-import { PublicationEnd, type SubscriptionEnd } from './ends.ts';
+import { PublicationEnd, type SubscriptionEnd } from './route-streams.ts';
 
 const NS_PER_MS = 1e6;
 const KEEP_ALIVE_INTERVAL_NS = 200 * NS_PER_MS;

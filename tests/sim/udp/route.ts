@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A route: who publishes on which UDP channel, and who must receive it. */
-import type { PublicationEnd, SubscriptionEnd } from './ends.ts';
+import type { PublicationEnd, SubscriptionEnd } from './route-streams.ts';
 
 /** A publication that an application keeps open. */
 export interface PublicationSpec {

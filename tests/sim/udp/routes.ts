@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** All kinds of channels, each as a route between simulated hosts with random parameters. */
 import type { SeededRandom } from '@aeron/core/internal-testing';
-import type { PublicationEnd, SubscriptionEnd } from './ends.ts';
 import type { PublicationSpec, Route, SubscriptionSpec } from './route.ts';
+import type { PublicationEnd, SubscriptionEnd } from './route-streams.ts';
 
 /** The input for a new route. */
 export interface RouteContext {

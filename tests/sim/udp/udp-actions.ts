@@ -11,7 +11,7 @@ import type { Publisher } from '../nodes/publisher.ts';
 import { POLL_METHODS } from '../nodes/subscriber.ts';
 import type { Application } from './application.ts';
 import { CLIENT_LIVENESS_TIMEOUT_MS, DRIVER_TIMEOUT_MS, REJECTION } from './driver-options.ts';
-import type { PublicationEnd, SubscriptionEnd } from './ends.ts';
+import type { PublicationEnd, SubscriptionEnd } from './route-streams.ts';
 import type { UdpSimulation } from './udp-simulation.ts';
 
 const NS_PER_MS = 1e6;

@@ -7,7 +7,7 @@ import { SYSTEM_COUNTERS, SystemCounterId } from '@aeron/codecs';
 import { expectThat } from '../model/expect.ts';
 import type { DriverNode } from '../nodes/driver-node.ts';
 import type { Publisher } from '../nodes/publisher.ts';
-import type { PublicationEnd, SubscriptionEnd } from './ends.ts';
+import type { PublicationEnd, SubscriptionEnd } from './route-streams.ts';
 import { CLAIM_AGE_LIMIT_NS, finishClaims, offer } from './udp-actions.ts';
 import type { UdpSimulation } from './udp-simulation.ts';
 

@@ -2,7 +2,7 @@
 /** Checks our side of docs/reference/JAVA.md. tests/interop/api-map.weekly.test.ts checks Java's side. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { OurExports, programOf } from '../../../tests/support/our-exports.ts';
+import { OurExports, programOf } from '../../../tests/support/public-exports.ts';
 import { CLASSES, javaPage } from '../java-page.ts';
 import { PACKAGES } from './classes.ts';
 import { type AdviceRow, namesOf, REFERENCE } from './rows.ts';

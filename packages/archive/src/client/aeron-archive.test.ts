@@ -12,13 +12,13 @@ const STREAM_ID = 1001;
 const UNKNOWN_ID = 99;
 
 async function connected(options: ArchiveClientOptions = {}) {
-  const stage = await ArchiveFixture.open({ controlChannel: CONTROL_CHANNEL });
-  return { stage, archive: await stage.settle(AeronArchive.connect({ aeron: stage.connect(), ...options })) };
+  const fixture = await ArchiveFixture.open({ controlChannel: CONTROL_CHANNEL });
+  return { fixture, archive: await fixture.settle(AeronArchive.connect({ aeron: fixture.connect(), ...options })) };
 }
 
 describe('an AeronArchive', () => {
   it('fails the same calls about unknown things as in Java', async () => {
-    const { stage, archive } = await connected();
+    const { fixture, archive } = await connected();
     const expected = {
       stopRecording: 'UNKNOWN_SUBSCRIPTION',
       tryStopRecording: false,
@@ -34,7 +34,7 @@ describe('an AeronArchive', () => {
     const outcomes: Record<string, unknown> = {};
     for (const name of Object.keys(expected) as (keyof typeof expected)[]) {
       const call: (id: number) => Promise<unknown> = archive[name];
-      outcomes[name] = await stage
+      outcomes[name] = await fixture
         .settle(call.call(archive, UNKNOWN_ID))
         .catch(({ errorCode }) => errorCode ?? 'other');
     }
@@ -42,36 +42,36 @@ describe('an AeronArchive', () => {
   });
 
   it('refuses to record a publication twice', async () => {
-    const { stage, archive } = await connected();
-    const add = () => stage.settle(archive.addRecordedPublication(RECORDED_CHANNEL, STREAM_ID));
+    const { fixture, archive } = await connected();
+    const add = () => fixture.settle(archive.addRecordedPublication(RECORDED_CHANNEL, STREAM_ID));
     await add();
     await expect(add()).rejects.toThrow(ArchiveError);
   });
 
   it("starts a replay to the application's subscription on a response channel", async () => {
-    const { stage, archive } = await connected({
+    const { fixture, archive } = await connected({
       controlRequestChannel: CONTROL_CHANNEL,
       controlResponseChannel: RESPONSE_CHANNEL,
     });
-    const publication = await stage.settle(archive.addRecordedPublication(RECORDED_CHANNEL, STREAM_ID));
-    const [position] = await publish(stage, publication, ['tick']);
-    await stage.poll(async () => (await archive.getRecordingPosition(0).catch(() => 0)) === position);
-    const subscription = await stage.settle(archive.aeron.addSubscription(RESPONSE_CHANNEL, STREAM_ID));
+    const publication = await fixture.settle(archive.addRecordedPublication(RECORDED_CHANNEL, STREAM_ID));
+    const [position] = await publish(fixture, publication, ['tick']);
+    await fixture.poll(async () => (await archive.getRecordingPosition(0).catch(() => 0)) === position);
+    const subscription = await fixture.settle(archive.aeron.addSubscription(RESPONSE_CHANNEL, STREAM_ID));
     const start = (subscriptionRegistrationId?: number) =>
-      stage.settle(archive.startReplay(0, RESPONSE_CHANNEL, STREAM_ID, { subscriptionRegistrationId }));
+      fixture.settle(archive.startReplay(0, RESPONSE_CHANNEL, STREAM_ID, { subscriptionRegistrationId }));
     await expect(start()).rejects.toThrow('requires the subscriptionRegistrationId parameter');
     await start(subscription.registrationId);
     const texts: string[] = [];
-    await stage.until(() => subscription.poll((buffer, at, length) => texts.push(buffer.getUtf8(at, length)), 1) > 0);
+    await fixture.until(() => subscription.poll((buffer, at, length) => texts.push(buffer.getUtf8(at, length)), 1) > 0);
     expect(texts).toEqual(['tick']);
   });
 
   it("closes at the first request after its archive has gone, and leaves the application's client open", async () => {
-    const { stage, archive } = await connected();
-    await stage.stopArchive();
-    await stage.until(() => archive.state === 'DISCONNECTED', undefined, 20);
-    await expect(stage.settle(archive.listRecording(0))).rejects.toMatchObject({ code: 'ARCHIVE_DISCONNECTED' });
+    const { fixture, archive } = await connected();
+    await fixture.stopArchive();
+    await fixture.until(() => archive.state === 'DISCONNECTED', undefined, 20);
+    await expect(fixture.settle(archive.listRecording(0))).rejects.toMatchObject({ code: 'ARCHIVE_DISCONNECTED' });
     expect([archive.state, archive.aeron.isClosed]).toEqual(['CLOSED', false]);
-    await expect(stage.settle(archive.listRecording(0))).rejects.toThrow('client is closed');
+    await expect(fixture.settle(archive.listRecording(0))).rejects.toThrow('client is closed');
   });
 });

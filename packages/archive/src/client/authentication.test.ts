@@ -29,12 +29,12 @@ function questioner(): Authenticator {
 }
 
 describe('authentication of an archive client', () => {
-  let stage: ArchiveFixture;
+  let fixture: ArchiveFixture;
   const questions: string[] = [];
 
   beforeEach(async () => {
     questions.length = 0;
-    stage = await ArchiveFixture.open({ authenticator: questioner() });
+    fixture = await ArchiveFixture.open({ authenticator: questioner() });
   });
 
   const connect = (credentials: string, ...responses: string[]): Promise<ArchiveClient> => {
@@ -45,14 +45,14 @@ describe('authentication of an archive client', () => {
         return encode(responses.shift() ?? '');
       },
     };
-    const options = { aeron: stage.connect(), credentialsSupplier, messageTimeoutNs: '2s' };
-    return stage.settle(ArchiveClient.connect(options));
+    const options = { aeron: fixture.connect(), credentialsSupplier, messageTimeoutNs: '2s' };
+    return fixture.settle(ArchiveClient.connect(options));
   };
 
   it('sends credentials, and responds to one challenge after another', async () => {
     const archive = await connect('name', 'half right', 'right');
     expect(questions).toEqual(['question after name', 'question after half right']);
-    expect(await stage.settle(archive.listRecordings(0, 1))).toEqual([]);
+    expect(await fixture.settle(archive.listRecordings(0, 1))).toEqual([]);
   });
 
   it.each([

@@ -13,17 +13,17 @@ import { recordStream, replayMessages } from '../testing/recorded-streams.ts';
 const CHANNEL = 'aeron:ipc?term-length=64k';
 
 it('the counters of an archive are metrics of its media driver', async () => {
-  const stage = await ArchiveFixture.open({ archiveId: '7' });
-  const client = await RawArchiveClient.connect(stage);
+  const fixture = await ArchiveFixture.open({ archiveId: '7' });
+  const client = await RawArchiveClient.connect(fixture);
   const registry = new Registry();
   registerPrometheusMetrics(registry, client.aeron);
   const location = { streamId: 1001, sourceLocation: SourceLocation.LOCAL };
   const request = client.send('StartRecordingRequest2', { ...location, channel: CHANNEL });
-  const publication = await stage.settle(client.aeron.addExclusivePublication(CHANNEL, 1001));
+  const publication = await fixture.settle(client.aeron.addExclusivePublication(CHANNEL, 1001));
   const { recordingId } = await client.messageFor('RecordingSignalEvent', request);
-  await stage.until(() => publication.offer('recorded') > 0);
+  await fixture.until(() => publication.offer('recorded') > 0);
   while ((await client.requestOk('RecordingPositionRequest', { recordingId })) < publication.position) {
-    await stage.tick();
+    await fixture.tick();
   }
   const lines = (await registry.metrics()).split('\n');
   const stream = `session_id="${publication.sessionId}",stream_id="1001",channel="aeron:ipc"`;
@@ -38,10 +38,10 @@ it('the counters of an archive are metrics of its media driver', async () => {
 });
 
 it('an archive has every counter of the table, and counts the bytes that it writes and reads', async () => {
-  const stage = await ArchiveFixture.open();
-  const client = await RawArchiveClient.connect(stage);
-  const { recordingId, stopPosition } = await recordStream(stage, client);
-  await replayMessages(stage, client, recordingId);
+  const fixture = await ArchiveFixture.open();
+  const client = await RawArchiveClient.connect(fixture);
+  const { recordingId, stopPosition } = await recordStream(fixture, client);
+  await replayMessages(fixture, client, recordingId);
   const { countersReader } = client.aeron;
   const values = new Map<number, number>();
   countersReader.forEachMetadata((id, typeId) => void values.set(typeId, countersReader.getCounterValue(id)));
@@ -53,14 +53,14 @@ it('an archive has every counter of the table, and counts the bytes that it writ
 });
 
 it('syncs are a histogram, and requests are counted', async () => {
-  const stage = await ArchiveFixture.open({ archiveId: '7', fileSyncLevel: 1, catalogFileSyncLevel: 1 });
-  const client = await RawArchiveClient.connect(stage);
+  const fixture = await ArchiveFixture.open({ archiveId: '7', fileSyncLevel: 1, catalogFileSyncLevel: 1 });
+  const client = await RawArchiveClient.connect(fixture);
   const registry = new Registry();
   registerPrometheusMetrics(registry, client.aeron);
   const read = async (name: string, labels = '') =>
     Number.parseFloat((await registry.metrics()).split(`aeron_archive_${name}{archive_id="7"${labels}} `)[1] ?? '');
-  stage.host.disk.faults.syncMs = 30;
-  const { recordingId } = await recordStream(stage, client);
+  fixture.host.disk.faults.syncMs = 30;
+  const { recordingId } = await recordStream(fixture, client);
   const count = await read('sync_latency_seconds_count');
   const buckets = ['0.025', '0.25', '+Inf'].map((le) => read('sync_latency_seconds_bucket', `,le="${le}"`));
   expect(await Promise.all(buckets)).toEqual([0, count, count]);
@@ -73,31 +73,31 @@ it('syncs are a histogram, and requests are counted', async () => {
 
 describe('the probes of an archive', () => {
   async function open(options = {}) {
-    const stage = await ArchiveFixture.open({ archiveId: '7', ...options });
+    const fixture = await ArchiveFixture.open({ archiveId: '7', ...options });
     const subject = driverHealthTarget({ archiveId: 7n, archiveDirectoryName: ARCHIVE_DIRECTORY });
-    const reader = new HealthReader(stage.platform(), AERON_DIRECTORY, subject);
-    await stage.throughout(6000, () => expect(reader.read().isReady).toBe(true), 50);
-    return { stage, reader };
+    const reader = new HealthReader(fixture.platform(), AERON_DIRECTORY, subject);
+    await fixture.throughout(6000, () => expect(reader.read().isReady).toBe(true), 50);
+    return { fixture, reader };
   }
 
   it('fail while its thread stalls', async () => {
-    const { stage, reader } = await open();
-    const invoke = jest.spyOn(stage.archive.invoker, 'invoke').mockReturnValue(0);
-    await stage.until(() => !reader.read().isReady, 6000, 50);
+    const { fixture, reader } = await open();
+    const invoke = jest.spyOn(fixture.archive.invoker, 'invoke').mockReturnValue(0);
+    await fixture.until(() => !reader.read().isReady, 6000, 50);
     expect(reader.read().problem).toContain('archive-conductor is making no progress');
     expect(await reader.metrics()).toContain('\naeron_archive_ready 0\n');
     invoke.mockRestore();
-    await stage.until(() => reader.read().isReady, 1000, 50);
+    await fixture.until(() => reader.read().isReady, 1000, 50);
   });
 
   it('fail while its syncs hang, although its thread runs', async () => {
-    const { stage, reader } = await open();
-    const client = await RawArchiveClient.connect(stage);
-    stage.host.disk.faults.syncMs = 1e9;
-    await recordStream(stage, client);
-    await stage.until(() => !reader.read().isReady, 14_000, 50);
-    stage.host.disk.faults.syncMs = 1;
-    await stage.until(() => reader.read().isReady, 3000, 50);
+    const { fixture, reader } = await open();
+    const client = await RawArchiveClient.connect(fixture);
+    fixture.host.disk.faults.syncMs = 1e9;
+    await recordStream(fixture, client);
+    await fixture.until(() => !reader.read().isReady, 14_000, 50);
+    fixture.host.disk.faults.syncMs = 1;
+    await fixture.until(() => reader.read().isReady, 3000, 50);
   });
 
   it('only warn of a full disk, because clients must be able to purge', async () => {

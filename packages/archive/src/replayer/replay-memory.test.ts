@@ -8,26 +8,26 @@ const MESSAGE_COUNT = 100;
 const STREAM_ID = 1001;
 
 it('a replay writes no block beyond the memory that its driver has reserved', async () => {
-  const stage = await ArchiveFixture.open({ segmentFileLength: '4m' });
-  const aeron = stage.connect();
-  const archive = await stage.settle(ArchiveClient.connect({ aeron }));
-  const lowLevel = await stage.settle(AeronArchive.connect({ aeron }));
-  const recorded = await stage.settle(archive.addRecordedPublication('aeron:ipc?term-length=4m', STREAM_ID));
+  const fixture = await ArchiveFixture.open({ segmentFileLength: '4m' });
+  const aeron = fixture.connect();
+  const archive = await fixture.settle(ArchiveClient.connect({ aeron }));
+  const lowLevel = await fixture.settle(AeronArchive.connect({ aeron }));
+  const recorded = await fixture.settle(archive.addRecordedPublication('aeron:ipc?term-length=4m', STREAM_ID));
   const { recordingId } = recorded.recording;
   let position = 0;
   for (let count = 0; count < MESSAGE_COUNT; count++) {
-    position = await stage.settle(recorded.publication.offerAsync(new Uint8Array(10_000)));
+    position = await fixture.settle(recorded.publication.offerAsync(new Uint8Array(10_000)));
   }
-  await stage.settle(archive.awaitRecorded(recordingId, position));
-  const volume = stage.host.disk.volumeOf(AERON_DIRECTORY);
+  await fixture.settle(archive.awaitRecorded(recordingId, position));
+  const volume = fixture.host.disk.volumeOf(AERON_DIRECTORY);
   volume.capacity = volume.used + 4 * 1024 * 1024;
-  const { files, mapper } = stage.platform();
+  const { files, mapper } = fixture.platform();
   const directory = `${AERON_DIRECTORY}/publications`;
   const before = files.list(directory);
 
-  const subscription = await stage.settle(aeron.addSubscription('aeron:ipc', STREAM_ID + 1));
-  await stage.settle(lowLevel.startReplay(recordingId, 'aeron:ipc?sparse=true', STREAM_ID + 1));
-  await stage.until(() => subscription.isConnected);
+  const subscription = await fixture.settle(aeron.addSubscription('aeron:ipc', STREAM_ID + 1));
+  await fixture.settle(lowLevel.startReplay(recordingId, 'aeron:ipc?sparse=true', STREAM_ID + 1));
+  await fixture.until(() => subscription.isConnected);
   const log = LogBuffers.map(mapper, `${directory}/${files.list(directory).find((name) => !before.includes(name))}`);
   const booking = new SharedReservation(log.metadata);
   const term = log.terms[0]?.bytes as Uint8Array;
@@ -38,5 +38,5 @@ it('a replay writes no block beyond the memory that its driver has reserved', as
     return subscription.images[0]?.position === position;
   };
   expect(booking.isLimiting).toBe(true);
-  await stage.until(isDone);
+  await fixture.until(isDone);
 });

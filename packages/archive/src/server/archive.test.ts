@@ -12,15 +12,15 @@ const ALL_AND_STOP = -2;
 
 const messageAt = (index: number): string => `message ${index} ${'x'.repeat(index % 300)}`;
 
-async function publish(stage: ArchiveFixture, publication: ExclusivePublication, count: number): Promise<void> {
+async function publish(fixture: ArchiveFixture, publication: ExclusivePublication, count: number): Promise<void> {
   for (let index = 0; index < count; index++) {
-    await stage.until(() => publication.offer(messageAt(index)) > 0);
+    await fixture.until(() => publication.offer(messageAt(index)) > 0);
   }
 }
 
-async function read(stage: ArchiveFixture, subscription: Subscription, count: number): Promise<string[]> {
+async function read(fixture: ArchiveFixture, subscription: Subscription, count: number): Promise<string[]> {
   const messages: string[] = [];
-  await stage.until(() => {
+  await fixture.until(() => {
     subscription.poll((buffer, offset, length) => messages.push(buffer.getUtf8(offset, length)), 100);
     return messages.length >= count;
   });
@@ -30,16 +30,16 @@ async function read(stage: ArchiveFixture, subscription: Subscription, count: nu
 describe('an archive', () => {
   it('records a stream, lists it and replays it', async () => {
     const MESSAGES = 1000;
-    const stage = await ArchiveFixture.open();
-    const client = await RawArchiveClient.connect(stage);
+    const fixture = await ArchiveFixture.open();
+    const client = await RawArchiveClient.connect(fixture);
     const start = client.send('StartRecordingRequest2', {
       streamId: STREAM_ID,
       sourceLocation: SourceLocation.LOCAL,
       channel: CHANNEL,
     });
     const { relevantId: subscriptionId } = await client.responseTo(start);
-    const publication = await stage.settle(client.aeron.addExclusivePublication(CHANNEL, STREAM_ID));
-    await publish(stage, publication, MESSAGES);
+    const publication = await fixture.settle(client.aeron.addExclusivePublication(CHANNEL, STREAM_ID));
+    await publish(fixture, publication, MESSAGES);
     const signal = await client.messageFor('RecordingSignalEvent', start);
     expect(signal).toMatchObject({ recordingId: 0, subscriptionId, position: 0, signal: RecordingSignal.START });
     let position = 0;
@@ -55,7 +55,7 @@ describe('an archive', () => {
     const descriptor = await client.messageFor('RecordingDescriptor', listing);
     expect(descriptor).toMatchObject({ recordingId: 0, startPosition: 0, stopPosition: position, streamId: STREAM_ID });
 
-    const replay = await stage.settle(client.aeron.addSubscription(CHANNEL, REPLAY_STREAM_ID));
+    const replay = await fixture.settle(client.aeron.addSubscription(CHANNEL, REPLAY_STREAM_ID));
     await client.requestOk('ReplayRequest', {
       recordingId: 0,
       position: FROM_START,
@@ -64,10 +64,10 @@ describe('an archive', () => {
       replayToken: -1n,
       replayChannel: CHANNEL,
     });
-    const messages = await read(stage, replay, MESSAGES);
+    const messages = await read(fixture, replay, MESSAGES);
     expect(messages).toEqual(Array.from({ length: MESSAGES }, (_, index) => messageAt(index)));
-    await stage.until(() => replay.hasNoImages);
-    expect(stage.errors).toEqual([]);
-    await stage.stopArchive();
+    await fixture.until(() => replay.hasNoImages);
+    expect(fixture.errors).toEqual([]);
+    await fixture.stopArchive();
   });
 });

@@ -14,28 +14,28 @@ const MESSAGE = 'x'.repeat(992);
 const PER_SEGMENT = 64;
 const WAIT = { timeoutMs: 1000 };
 
-let stage: ArchiveFixture;
+let fixture: ArchiveFixture;
 let client: ArchiveClient;
 
 async function open(options: ArchiveOptions = {}): Promise<void> {
-  stage = await ArchiveFixture.open({ segmentFileLength: SEGMENT_LENGTH, catalogCapacity: '4k', ...options });
+  fixture = await ArchiveFixture.open({ segmentFileLength: SEGMENT_LENGTH, catalogCapacity: '4k', ...options });
   await connect();
 }
 
 async function connect(): Promise<void> {
-  client = await stage.settle(ArchiveClient.connect({ aeron: stage.connect(), errorHandler: () => undefined }));
+  client = await fixture.settle(ArchiveClient.connect({ aeron: fixture.connect(), errorHandler: () => undefined }));
 }
 
 async function restart(options: ArchiveOptions = {}): Promise<void> {
-  stage.killArchive();
-  await stage.startArchive(options);
+  fixture.killArchive();
+  await fixture.startArchive(options);
   await connect();
 }
 
 async function losePower(): Promise<void> {
-  stage.losePower('lost');
-  await stage.startDriver();
-  await stage.startArchive();
+  fixture.losePower('lost');
+  await fixture.startDriver();
+  await fixture.startArchive();
   await connect();
 }
 
@@ -43,17 +43,17 @@ async function losePower(): Promise<void> {
 async function record(segmentCount: number, firstSegment = 0) {
   const uri = ChannelUri.parse(RECORDED_CHANNEL);
   uri.initialPosition(firstSegment * SEGMENT_LENGTH, 7, SEGMENT_LENGTH);
-  const { publication, recording } = await stage.settle(client.addRecordedPublication(uri.toString(), STREAM_ID));
-  await publish(stage, publication, new Array(segmentCount * PER_SEGMENT).fill(MESSAGE));
+  const { publication, recording } = await fixture.settle(client.addRecordedPublication(uri.toString(), STREAM_ID));
+  await publish(fixture, publication, new Array(segmentCount * PER_SEGMENT).fill(MESSAGE));
   const { recordingId } = recording;
-  const position = await stage.settle(client.awaitRecorded(recordingId, publication.position));
+  const position = await fixture.settle(client.awaitRecorded(recordingId, publication.position));
   return { publication, recordingId, position };
 }
 
 async function recordAndStop(segmentCount: number, firstSegment = 0): Promise<number> {
   const { recordingId, position } = await record(segmentCount, firstSegment);
-  await stage.settle(client.tryStopRecordingByIdentity(recordingId));
-  await stage.settle(client.awaitDurable(recordingId, position));
+  await fixture.settle(client.tryStopRecordingByIdentity(recordingId));
+  await fixture.settle(client.awaitDurable(recordingId, position));
   return recordingId;
 }
 
@@ -65,7 +65,7 @@ function countMessages(recordingId: number): Promise<number> {
     }
     return count;
   };
-  return stage.settle(read());
+  return fixture.settle(read());
 }
 
 describe('a disk that turns read-only', () => {
@@ -74,21 +74,21 @@ describe('a disk that turns read-only', () => {
     const { publication, recordingId, position } = await record(2);
     const onError = jest.fn();
     client.on('requestError', onError);
-    stage.host.disk.faults.readOnlyDirectory = ARCHIVE_DIRECTORY;
-    const [lost = 0] = await publish(stage, publication, [MESSAGE]);
-    await expect(stage.settle(client.awaitRecorded(recordingId, lost, WAIT))).rejects.toThrow(
+    fixture.host.disk.faults.readOnlyDirectory = ARCHIVE_DIRECTORY;
+    const [lost = 0] = await publish(fixture, publication, [MESSAGE]);
+    await expect(fixture.settle(client.awaitRecorded(recordingId, lost, WAIT))).rejects.toThrow(
       `stopPosition=${position}`,
     );
     expect(onError.mock.calls.join()).toContain('EROFS');
     publication.close();
     await expect(record(1)).rejects.toThrow('EROFS');
-    await expect(stage.settle(client.purgeRecording(recordingId))).rejects.toThrow('EROFS');
+    await expect(fixture.settle(client.purgeRecording(recordingId))).rejects.toThrow('EROFS');
     expect(await countMessages(recordingId)).toBe(2 * PER_SEGMENT);
 
-    stage.host.disk.faults.clear();
-    const resumed = await stage.settle(client.extendRecording(recordingId));
-    const [end = 0] = await publish(stage, resumed.publication, [MESSAGE]);
-    await stage.settle(client.awaitRecorded(recordingId, end));
+    fixture.host.disk.faults.clear();
+    const resumed = await fixture.settle(client.extendRecording(recordingId));
+    const [end = 0] = await publish(fixture, resumed.publication, [MESSAGE]);
+    await fixture.settle(client.awaitRecorded(recordingId, end));
     await restart();
     expect(await countMessages(recordingId)).toBe(2 * PER_SEGMENT + 1);
   });
@@ -96,9 +96,9 @@ describe('a disk that turns read-only', () => {
   it('does not keep the archive from releasing its directory', async () => {
     await open();
     const { recordingId } = await record(1);
-    stage.host.disk.faults.readOnlyDirectory = ARCHIVE_DIRECTORY;
-    await stage.stopArchive();
-    await stage.startArchive();
+    fixture.host.disk.faults.readOnlyDirectory = ARCHIVE_DIRECTORY;
+    await fixture.stopArchive();
+    await fixture.startArchive();
     await connect();
     expect(await countMessages(recordingId)).toBe(PER_SEGMENT);
   });
@@ -106,16 +106,16 @@ describe('a disk that turns read-only', () => {
   it('never carries out a deletion later that it has rejected', async () => {
     await open();
     const [kept, other] = [await recordAndStop(2), await recordAndStop(1)];
-    stage.host.disk.faults.readOnlyDirectory = ARCHIVE_DIRECTORY;
-    await expect(stage.settle(client.purgeRecording(kept))).rejects.toThrow('EROFS');
-    stage.host.disk.faults.clear();
-    await stage.settle(client.detachSegments(kept, SEGMENT_LENGTH));
-    await stage.settle(client.purgeRecording(other));
+    fixture.host.disk.faults.readOnlyDirectory = ARCHIVE_DIRECTORY;
+    await expect(fixture.settle(client.purgeRecording(kept))).rejects.toThrow('EROFS');
+    fixture.host.disk.faults.clear();
+    await fixture.settle(client.detachSegments(kept, SEGMENT_LENGTH));
+    await fixture.settle(client.purgeRecording(other));
     await restart();
-    await expect(stage.settle(client.purgeRecording(other))).rejects.toThrow(
+    await expect(fixture.settle(client.purgeRecording(other))).rejects.toThrow(
       /^purgeRecording: unknown.*listRecordings shows/,
     );
-    expect(await stage.settle(client.attachSegments(kept))).toBe(1);
+    expect(await fixture.settle(client.attachSegments(kept))).toBe(1);
   });
 });
 
@@ -123,10 +123,10 @@ describe('durable data survives a power failure', () => {
   it('after older segments were purged', async () => {
     await open({ fileSyncIntervalNs: '10ms' });
     const { recordingId, position } = await record(3);
-    await stage.settle(client.awaitDurable(recordingId, position));
-    await stage.settle(client.purgeSegments(recordingId, 2 * SEGMENT_LENGTH));
-    await stage.advance(10);
-    stage.platform().files.syncDirectory(ARCHIVE_DIRECTORY);
+    await fixture.settle(client.awaitDurable(recordingId, position));
+    await fixture.settle(client.purgeSegments(recordingId, 2 * SEGMENT_LENGTH));
+    await fixture.advance(10);
+    fixture.platform().files.syncDirectory(ARCHIVE_DIRECTORY);
     await losePower();
     expect(await countMessages(recordingId)).toBe(PER_SEGMENT);
   });
@@ -134,7 +134,7 @@ describe('durable data survives a power failure', () => {
   it('after a migration', async () => {
     await open();
     const [source, destination] = [await recordAndStop(2), await recordAndStop(1, 2)];
-    await stage.settle(client.migrateSegments(source, destination));
+    await fixture.settle(client.migrateSegments(source, destination));
     await losePower();
     expect(await countMessages(destination)).toBe(3 * PER_SEGMENT);
   });
@@ -143,7 +143,7 @@ describe('durable data survives a power failure', () => {
     await open();
     const { recordingId, position } = await record(2);
     await restart();
-    await stage.settle(client.awaitDurable(recordingId, position, WAIT));
+    await fixture.settle(client.awaitDurable(recordingId, position, WAIT));
     await losePower();
     expect(await countMessages(recordingId)).toBe(2 * PER_SEGMENT);
   });
@@ -152,8 +152,8 @@ describe('durable data survives a power failure', () => {
 it('a migration that can be neither finished nor undone is finished by the next start', async () => {
   await open();
   const [source, destination] = [await recordAndStop(2), await recordAndStop(1, 2)];
-  stage.host.disk.faults.failNext({ operation: 'rename', pathIncludes: '.rec', after: 1, count: 2 }, 'EIO');
-  await expect(stage.settle(client.migrateSegments(source, destination))).rejects.toThrow('EIO');
+  fixture.host.disk.faults.failNext({ operation: 'rename', pathIncludes: '.rec', after: 1, count: 2 }, 'EIO');
+  await expect(fixture.settle(client.migrateSegments(source, destination))).rejects.toThrow('EIO');
   await restart();
   expect(await countMessages(destination)).toBe(3 * PER_SEGMENT);
 });
@@ -161,9 +161,9 @@ it('a migration that can be neither finished nor undone is finished by the next 
 it('data whose sync has failed is not reported as durable', async () => {
   await open();
   const { recordingId, position } = await record(1);
-  stage.host.disk.faults.failNext({ operation: 'sync', pathIncludes: '.rec' }, 'EIO');
-  await stage.settle(client.tryStopRecordingByIdentity(recordingId));
-  await expect(stage.settle(client.awaitDurable(recordingId, position, { timeoutMs: 200 }))).rejects.toThrow(
+  fixture.host.disk.faults.failNext({ operation: 'sync', pathIncludes: '.rec' }, 'EIO');
+  await fixture.settle(client.tryStopRecordingByIdentity(recordingId));
+  await expect(fixture.settle(client.awaitDurable(recordingId, position, { timeoutMs: 200 }))).rejects.toThrow(
     'not durable',
   );
 });
@@ -171,12 +171,12 @@ it('data whose sync has failed is not reported as durable', async () => {
 it('a torn frame fails a strict start, and is truncated and counted by a normal one', async () => {
   await open();
   const { recordingId } = await record(1);
-  const file = stage.platform().files.open(`${ARCHIVE_DIRECTORY}/0-0.rec`, 'read-write');
-  stage.platform().files.deleteFile(`${ARCHIVE_DIRECTORY}/0-${SEGMENT_LENGTH}.rec`); // it follows a complete write only
+  const file = fixture.platform().files.open(`${ARCHIVE_DIRECTORY}/0-0.rec`, 'read-write');
+  fixture.platform().files.deleteFile(`${ARCHIVE_DIRECTORY}/0-${SEGMENT_LENGTH}.rec`); // it follows a complete write only
   file.truncate(SEGMENT_LENGTH - 512);
   file.truncate(SEGMENT_LENGTH);
   await expect(restart({ strictRecovery: true })).rejects.toThrow('recording is corrupt: recordingId=0 position=64512');
-  await stage.startArchive({ strictRecovery: false });
+  await fixture.startArchive({ strictRecovery: false });
   await connect();
   expect(await countMessages(recordingId)).toBe(PER_SEGMENT - 1);
   const { countersReader } = client.aeron;
@@ -193,9 +193,9 @@ describe('a segment file', () => {
     const { publication, recordingId, position } = await record(1);
     const next = client.replay(recordingId, { from: position, end: 'stopped' })[Symbol.asyncIterator]().next();
     next.catch(() => undefined);
-    await stage.advance(500, 5);
-    await publish(stage, publication, ['later']);
-    expect((await stage.settle(next)).value?.text()).toBe('later');
+    await fixture.advance(500, 5);
+    await publish(fixture, publication, ['later']);
+    expect((await fixture.settle(next)).value?.text()).toBe('later');
   });
 
   it('that is about to be deleted is not written by an extension that was requested earlier', async () => {
@@ -203,11 +203,11 @@ describe('a segment file', () => {
     const recordingId = await recordAndStop(20);
     const uri = ChannelUri.parse(`${RECORDED_CHANNEL}|session-id=5`);
     uri.initialPosition(9 * SEGMENT_LENGTH, 7, SEGMENT_LENGTH);
-    const raw = await RawArchiveClient.connect(stage);
+    const raw = await RawArchiveClient.connect(fixture);
     const request = raw.send('ExtendRecordingRequest', { recordingId, streamId: STREAM_ID, channel: uri.toString() });
     await raw.responseTo(request);
     raw.send('TruncateRecordingRequest', { recordingId, position: 9 * SEGMENT_LENGTH });
-    await stage.settle(client.aeron.addExclusivePublication(uri.toString(), STREAM_ID));
+    await fixture.settle(client.aeron.addExclusivePublication(uri.toString(), STREAM_ID));
     expect((await raw.responseTo(request)).errorMessage).toContain('outstanding delete operation');
   });
 });

@@ -27,8 +27,8 @@ const GENEROUS_MS = 10_000;
 /** Of this process, since the machine may be busy with others. */
 const cpuMs = (): number => process.cpuUsage().user / 1000;
 
-function fillCatalog(stage: ArchiveFixture, count: number): void {
-  const { files } = stage.platform();
+function fillCatalog(fixture: ArchiveFixture, count: number): void {
+  const { files } = fixture.platform();
   files.createDirectories(ARCHIVE_DIRECTORY);
   const config = { archiveDirectoryName: ARCHIVE_DIRECTORY, catalogCapacity: 2 ** 22, catalogFileSyncLevel: 0 };
   const catalog = new Catalog(config, { files });
@@ -41,16 +41,16 @@ function fillCatalog(stage: ArchiveFixture, count: number): void {
 it('an archive with 10,000 recordings starts and lists them, a thousand at a time', async () => {
   const COUNT = 10_000;
   const PAGE = 1000;
-  const stage = new ArchiveFixture(new SimulatedWorld(1));
-  await stage.startDriver();
-  fillCatalog(stage, COUNT);
+  const fixture = new ArchiveFixture(new SimulatedWorld(1));
+  await fixture.startDriver();
+  fillCatalog(fixture, COUNT);
   const startMs = cpuMs();
-  await stage.startArchive();
-  const client = await RawArchiveClient.connect(stage);
+  await fixture.startArchive();
+  const client = await RawArchiveClient.connect(fixture);
   for (let fromRecordingId = 0; fromRecordingId < COUNT; fromRecordingId += PAGE) {
     client.received.length = 0;
     client.send('ListRecordingsRequest', { fromRecordingId, recordCount: PAGE });
-    await stage.until(() => {
+    await fixture.until(() => {
       client.poll();
       return client.received.filter(({ name }) => name === 'RecordingDescriptor').length === PAGE;
     });

@@ -8,14 +8,14 @@ const CALLS_MAX = 500;
 it.each(['ENOSPC', 'EIO'])(
   'an archive starts after a start that encountered %s, whichever call it was',
   async (code) => {
-    const stage = await ArchiveFixture.open();
-    const client = await RawArchiveClient.connect(stage);
-    const { recordingId } = await recordStream(stage, client);
+    const fixture = await ArchiveFixture.open();
+    const client = await RawArchiveClient.connect(fixture);
+    const { recordingId } = await recordStream(fixture, client);
     let failedStarts = 0;
     for (let callCount = 0; callCount < CALLS_MAX; callCount += 3) {
-      stage.killArchive();
-      const { faults } = stage.host.disk;
-      const starting = stage.startArchive(); // makes its first disk call later
+      fixture.killArchive();
+      const { faults } = fixture.host.disk;
+      const starting = fixture.startArchive(); // makes its first disk call later
       faults.failNext({ pathIncludes: ARCHIVE_DIRECTORY, after: callCount }, code);
       const hasFailed = await starting.then(
         () => false,
@@ -23,14 +23,14 @@ it.each(['ENOSPC', 'EIO'])(
       );
       if (hasFailed) {
         failedStarts++;
-        await stage.startArchive();
+        await fixture.startArchive();
       } else if (faults.isPending) {
         faults.clear();
         break; // a start makes no more calls
       }
     }
     expect(failedStarts).toBeGreaterThan(5);
-    const another = await RawArchiveClient.connect(stage);
-    expect(await replayMessages(stage, another, recordingId)).toEqual(messagesFrom(0, 100));
+    const another = await RawArchiveClient.connect(fixture);
+    expect(await replayMessages(fixture, another, recordingId)).toEqual(messagesFrom(0, 100));
   },
 );

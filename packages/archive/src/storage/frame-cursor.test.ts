@@ -25,17 +25,17 @@ let append: (byte: number | 'padding') => void;
 
 beforeEach(() => {
   const platform = new SimulatedWorld(1).platform('archive');
-  const stage = new StorageFixture(platform, '/var/archive');
-  const stream = stage.newStream({ logFile: '/dev/shm/log', sessionId: 101, mtuLength: FRAME_LENGTH });
-  store = new SegmentStore(platform.files, stage.archiveDirectory);
-  stage.record(stream, RECORDING);
+  const fixture = new StorageFixture(platform, '/var/archive');
+  const stream = fixture.newStream({ logFile: '/dev/shm/log', sessionId: 101, mtuLength: FRAME_LENGTH });
+  store = new SegmentStore(platform.files, fixture.archiveDirectory);
+  fixture.record(stream, RECORDING);
   append = (byte) => {
     if (byte === 'padding') {
       stream.pad(FRAME_LENGTH);
     } else {
       stream.offerBytes(new Uint8Array(FRAME_LENGTH - 32).fill(byte));
     }
-    stage.settle();
+    fixture.settle();
     stream.doDriverWork();
   };
   for (let index = 0; index < FRAME_COUNT; index++) {

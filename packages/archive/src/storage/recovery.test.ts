@@ -54,15 +54,15 @@ function crossesPage(frame: SentFrame): boolean {
  * Records at least `length` bytes up to a frame that crosses a page, and leaves the recording as a killed archive does.
  */
 function recordAndDie(length: number): SentFrame[] {
-  const stage = new StorageFixture(platform, DIRECTORY);
+  const fixture = new StorageFixture(platform, DIRECTORY);
   const recording = catalog.add(RECORDING);
-  const stream = stage.newStream({ logFile: '/dev/shm/log', sessionId: RECORDING.sessionId });
-  stage.record(stream, recording);
+  const stream = fixture.newStream({ logFile: '/dev/shm/log', sessionId: RECORDING.sessionId });
+  fixture.record(stream, recording);
   const frames: SentFrame[] = [];
   const random = new SeededRandom(2);
   while (stream.position < length || !crossesPage(frames.at(-1) as SentFrame)) {
     frames.push(...stream.offerMany(1, random));
-    stage.settle();
+    fixture.settle();
     stream.doDriverWork();
   }
   return frames;
@@ -91,14 +91,14 @@ function withOpenFiles(files: Files, members: Partial<OpenFile>): Files {
 
 describe('after a power failure on a system without posix_fallocate', () => {
   function record(...messages: Uint8Array[]): number[] {
-    const stage = new StorageFixture(platform, DIRECTORY);
-    const stream = stage.newStream({ logFile: '/dev/shm/log', sessionId: RECORDING.sessionId, mtuLength: 16_384 });
-    stage.record(stream, catalog.add(RECORDING));
+    const fixture = new StorageFixture(platform, DIRECTORY);
+    const stream = fixture.newStream({ logFile: '/dev/shm/log', sessionId: RECORDING.sessionId, mtuLength: 16_384 });
+    fixture.record(stream, catalog.add(RECORDING));
     const positions = messages.map((message) => {
       stream.offerBytes(message);
       return stream.position;
     });
-    stage.settle();
+    fixture.settle();
     catalog.setDurablePosition(0, 0);
     platform = { ...platform, files: withOpenFiles(platform.files, { areHolesExact: false }) };
     return positions;
@@ -171,11 +171,11 @@ describe('after a crash of the archive', () => {
   });
 
   it('a message of zeros is kept', () => {
-    const stage = new StorageFixture(platform, DIRECTORY);
-    const stream = stage.newStream({ logFile: '/dev/shm/log', sessionId: RECORDING.sessionId, mtuLength: 16_384 });
-    stage.record(stream, catalog.add(RECORDING));
+    const fixture = new StorageFixture(platform, DIRECTORY);
+    const stream = fixture.newStream({ logFile: '/dev/shm/log', sessionId: RECORDING.sessionId, mtuLength: 16_384 });
+    fixture.record(stream, catalog.add(RECORDING));
     stream.offerBytes(new Uint8Array(8192));
-    stage.settle();
+    fixture.settle();
     recover();
     expect(catalog.find(0)?.stopPosition).toBe(stream.position);
   });

@@ -61,18 +61,18 @@ function writeMarkFile(activityMs: number): void {
 /** Records about `length` bytes. @returns where the recording ends. */
 function record(length: number, isStopped = true): number {
   const catalog = new Catalog(CONFIG, platform);
-  const stage = new StorageFixture(platform, DIRECTORY);
+  const fixture = new StorageFixture(platform, DIRECTORY);
   const descriptor = catalog.add(RECORDING);
   const logFile = `/dev/shm/${descriptor.recordingId}`;
-  const stream = stage.newStream({ logFile, sessionId: 101 });
-  stage.record(stream, descriptor);
+  const stream = fixture.newStream({ logFile, sessionId: 101 });
+  fixture.record(stream, descriptor);
   while (stream.position < length) {
     stream.offerMany(2000, new SeededRandom(1));
-    stage.settle();
+    fixture.settle();
     stream.doDriverWork();
   }
   if (isStopped) {
-    stage.close();
+    fixture.close();
     catalog.update(descriptor.recordingId, { stopPosition: stream.position, stopTimestamp: 1 });
   }
   catalog.close();
@@ -164,10 +164,10 @@ describe('verify', () => {
   });
 
   it('accepts a protected recording, which has checksums of its own', async () => {
-    const stage = await ArchiveFixture.open({ archiveDirectoryName: DIRECTORY, protectRecordings: true });
-    await recordStream(stage, await RawArchiveClient.connect(stage));
-    await stage.stopArchive();
-    platform = stage.platform();
+    const fixture = await ArchiveFixture.open({ archiveDirectoryName: DIRECTORY, protectRecordings: true });
+    await recordStream(fixture, await RawArchiveClient.connect(fixture));
+    await fixture.stopArchive();
+    platform = fixture.platform();
     expect(await run('verify', { checksum: 'CRC-32' })).toBe(true);
   });
 

@@ -96,13 +96,13 @@ it('converts the catalog of version 2, and every recording stays as it was', asy
 
 it('an archive rejects an old directory, names migrate, and starts after it', async () => {
   writeDirectory(2, []);
-  const stage = new ArchiveFixture(world);
-  const start = () => stage.startArchive({ archiveDirectoryName: DIRECTORY });
-  await stage.startDriver();
+  const fixture = new ArchiveFixture(world);
+  const start = () => fixture.startArchive({ archiveDirectoryName: DIRECTORY });
+  await fixture.startDriver();
   await expect(start()).rejects.toThrow('archive-tool <directory> migrate');
   await run();
   await start();
-  await stage.stopArchive();
+  await fixture.stopArchive();
 });
 
 it('renames the segment files of version 1, also if the disk fails at any call', async () => {

@@ -10,41 +10,43 @@ const NEW_LEADER_TIMEOUT_MS = 300;
 const MESSAGE_TIMEOUT_MS = 1000;
 
 async function connected(listener: Partial<EgressListener> = {}, isAeronSupplied = false) {
-  const stage = await ArchiveFixture.open();
-  const member = await ScriptedMember.open(stage, 0);
+  const fixture = await ArchiveFixture.open();
+  const member = await ScriptedMember.open(fixture, 0);
   const connecting = AeronCluster.connect(
     { onMessage: () => undefined, ...listener },
     {
       ...(isAeronSupplied
-        ? { aeron: stage.connect() }
-        : { platform: stage.platform(), aeronDirectoryName: AERON_DIRECTORY }),
+        ? { aeron: fixture.connect() }
+        : { platform: fixture.platform(), aeronDirectoryName: AERON_DIRECTORY }),
       ingressEndpoints: `0=${member.endpoint}`,
       newLeaderTimeoutNs: `${NEW_LEADER_TIMEOUT_MS}ms`,
       messageTimeoutNs: `${MESSAGE_TIMEOUT_MS}ms`,
     },
   );
   await member.respond((await member.awaitConnectRequest()).correlationId, 'OK');
-  const cluster = await stage.settle(connecting);
-  const untilWork = () => stage.until(() => cluster.pollEgress() > 0, 5000);
+  const cluster = await fixture.settle(connecting);
+  const untilWork = () => fixture.until(() => cluster.pollEgress() > 0, 5000);
   const expectEndAfter = async (timeoutMs: number) => {
-    await stage.throughout(timeoutMs - 20, () => expect([cluster.pollEgress(), cluster.isClosed]).toEqual([0, false]));
-    await stage.advance(100);
+    await fixture.throughout(timeoutMs - 20, () =>
+      expect([cluster.pollEgress(), cluster.isClosed]).toEqual([0, false]),
+    );
+    await fixture.advance(100);
     expect([cluster.pollEgress(), cluster.isClosed]).toEqual([1, true]);
   };
-  return { stage, member, cluster, untilWork, expectEndAfter };
+  return { fixture, member, cluster, untilWork, expectEndAfter };
 }
 
 describe('an AeronCluster', () => {
   it('lets a claim reach only the message, and leaves no claim open after a bad length', async () => {
-    const { stage, member, cluster } = await connected();
+    const { fixture, member, cluster } = await connected();
     const claim = new BufferClaim();
     expect(() => cluster.tryClaim(-1, claim)).toThrow('length=-1');
-    await stage.until(() => cluster.tryClaim(5, claim) > 0);
+    await fixture.until(() => cluster.tryClaim(5, claim) > 0);
     expect(() => claim.putUtf8(0, 'Grüße')).toThrow('length=7 claimed=5');
     expect(() => claim.putInt32(-4, 0)).toThrow(RangeError);
     claim.putAscii(0, 'hello');
     claim.commit();
-    await stage.until(() => member.texts.length > 0);
+    await fixture.until(() => member.texts.length > 0);
     expect(member.texts).toEqual(['hello']);
   });
 
@@ -90,8 +92,8 @@ describe('an AeronCluster', () => {
   });
 
   it('closes at the first poll after its Aeron client has closed', async () => {
-    const { stage, cluster } = await connected({}, true);
-    await stage.settle(cluster.aeron.close());
+    const { fixture, cluster } = await connected({}, true);
+    await fixture.settle(cluster.aeron.close());
     cluster.pollEgress();
     expect(cluster.closeReason).toMatchObject({ code: 'CLUSTER_SESSION_LOST' });
   });

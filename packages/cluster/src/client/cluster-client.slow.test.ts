@@ -6,12 +6,12 @@ import { ClusterClient } from './cluster-client.ts';
 import type { ClusterConnectOptions } from './cluster-client-options.ts';
 
 describe('a ClusterClient', () => {
-  let stage: ArchiveFixture;
+  let fixture: ArchiveFixture;
   let members: ScriptedMember[];
 
   beforeEach(async () => {
-    stage = await ArchiveFixture.open();
-    members = [await ScriptedMember.open(stage, 0), await ScriptedMember.open(stage, 1)];
+    fixture = await ArchiveFixture.open();
+    members = [await ScriptedMember.open(fixture, 0), await ScriptedMember.open(fixture, 1)];
   });
 
   const [first, second] = [0, 1].map((memberId) => (): ScriptedMember => members[memberId] as ScriptedMember) as [
@@ -23,7 +23,7 @@ describe('a ClusterClient', () => {
 
   const connecting = (options: ClusterConnectOptions = {}): Promise<ClusterClient> =>
     ClusterClient.connect({
-      aeron: stage.connect(),
+      aeron: fixture.connect(),
       ingressEndpoints: endpoints(),
       messageTimeoutNs: '10s',
       errorHandler: (error) => {
@@ -37,7 +37,7 @@ describe('a ClusterClient', () => {
     const client = connecting(options);
     const { correlationId } = await first().awaitConnectRequest();
     await first().respond(correlationId, 'OK');
-    return await stage.settle(client);
+    return await fixture.settle(client);
   };
 
   it('goes to the leader that a follower names', async () => {
@@ -46,7 +46,7 @@ describe('a ClusterClient', () => {
     await first().respond(correlationId, 'REDIRECT', { leaderMemberId: 1, detail: endpoints() });
     const request = await second().awaitConnectRequest();
     await second().respond(request.correlationId, 'OK', { clusterSessionId: 7 });
-    expect((await stage.settle(client)).session).toEqual({
+    expect((await fixture.settle(client)).session).toEqual({
       clusterSessionId: 7,
       leaderMemberId: 1,
       leadershipTermId: 0,
@@ -67,7 +67,7 @@ describe('a ClusterClient', () => {
       const client = connecting({ egressChannel });
       const { correlationId, responseChannel } = await first().awaitConnectRequest();
       await first().respond(correlationId, 'OK');
-      const { hooks } = await stage.settle(client);
+      const { hooks } = await fixture.settle(client);
       expect(/rcv-wnd=(\w+)/.exec(String(hooks.session?.egressSubscription.channel))?.[1]).toBe(window);
       expect(responseChannel).not.toMatch(/rcv/);
     },
@@ -83,7 +83,7 @@ describe('a ClusterClient', () => {
     const { correlationId, encodedCredentials } = await first().awaitConnectRequest();
     expect(Buffer.from(encodedCredentials).toString()).toBe('user');
     await first().send('Challenge', { correlationId, clusterSessionId: 1, encodedChallenge: Buffer.from('who?') });
-    await stage.until(() => first().credentials.length === 1);
+    await fixture.until(() => first().credentials.length === 1);
     expect(first().credentials).toEqual(['answer to who?']);
     client.catch(() => undefined);
   });
@@ -96,19 +96,19 @@ describe('a ClusterClient', () => {
     client.catch(() => undefined);
     const { correlationId } = await first().awaitConnectRequest();
     await first().respond(correlationId, response, { detail: 'not you' });
-    await expect(stage.settle(client)).rejects.toMatchObject({ code, message: expect.stringContaining('not you') });
+    await expect(fixture.settle(client)).rejects.toMatchObject({ code, message: expect.stringContaining('not you') });
   });
 
   it('follows the leader, with the same session', async () => {
     const opening = connecting();
     const request = await first().awaitConnectRequest();
     await first().respond(request.correlationId, 'OK');
-    const client = await stage.settle(opening);
+    const client = await fixture.settle(opening);
     const { session } = client;
     const leaders: number[] = [];
     client.on('leaderChanged', ({ leaderMemberId }) => leaders.push(leaderMemberId));
     await first().close();
-    await stage.until(() => !client.isConnected); // until then, messages are accepted and lost
+    await fixture.until(() => !client.isConnected); // until then, messages are accepted and lost
     const waiting = client.offerAsync('for the new leader');
     await second().takeOver(request);
     await second().send('NewLeaderEvent', {
@@ -117,8 +117,8 @@ describe('a ClusterClient', () => {
       leaderMemberId: 1,
       ingressEndpoints: endpoints(),
     });
-    await stage.settle(waiting);
-    await stage.until(() => second().texts.length === 1);
+    await fixture.settle(waiting);
+    await fixture.until(() => second().texts.length === 1);
     expect(leaders).toEqual([1]);
     expect(client.session).toEqual({ ...session, leadershipTermId: 1, leaderMemberId: 1 });
   });
@@ -130,13 +130,13 @@ describe('a ClusterClient', () => {
     client.on('sessionRestored', ({ clusterSessionId }) => events.push(`restored ${clusterSessionId}`));
     const request = client.request('lost', () => true);
     request.catch(() => undefined);
-    await stage.until(() => first().texts.length === 1);
+    await fixture.until(() => first().texts.length === 1);
     await first().respond(0, 'CLOSED', { detail: 'TIMEOUT' });
-    await expect(stage.settle(request)).rejects.toMatchObject({ code: 'CLUSTER_SESSION_LOST' });
+    await expect(fixture.settle(request)).rejects.toMatchObject({ code: 'CLUSTER_SESSION_LOST' });
     const { clientInfo, correlationId } = await first().awaitConnectRequest();
     expect(clientInfo).toMatch(/ replaces session 1\/\d+$/);
     await first().respond(correlationId, 'OK', { clusterSessionId: 2 });
-    await stage.until(() => events.length === 2);
+    await fixture.until(() => events.length === 2);
     expect(events).toEqual([expect.stringContaining('closed the session: TIMEOUT'), 'restored 2']);
   });
 
@@ -150,7 +150,7 @@ describe('a ClusterClient', () => {
     const restored = new Promise((resolve) => client.on('sessionRestored', (_, found) => resolve(found)));
     await first().respond(0, 'CLOSED', { detail });
     await first().respond((await first().awaitConnectRequest()).correlationId, 'OK', welcome);
-    expect(await stage.settle(restored)).toBe(cause);
+    expect(await fixture.settle(restored)).toBe(cause);
   });
 
   const REACTIONS: [string, (correlationId: number | bigint) => unknown][] = [
@@ -164,7 +164,7 @@ describe('a ClusterClient', () => {
     const client = connecting();
     await react((await first().awaitConnectRequest()).correlationId);
     await second().respond((await second().awaitConnectRequest()).correlationId, 'OK');
-    expect((await stage.settle(client)).session?.leaderMemberId).toBe(1);
+    expect((await fixture.settle(client)).session?.leaderMemberId).toBe(1);
   });
 
   it('accepts the late response of a member, after it has asked another one', async () => {
@@ -172,26 +172,26 @@ describe('a ClusterClient', () => {
     const { correlationId } = await first().awaitConnectRequest();
     await second().awaitConnectRequest();
     await first().respond(correlationId, 'OK');
-    expect((await stage.settle(client)).session?.leaderMemberId).toBe(0);
+    expect((await fixture.settle(client)).session?.leaderMemberId).toBe(0);
   });
 
   it('counts its timeout from the last progress', async () => {
     const client = connecting({ messageTimeoutNs: '500ms' });
     const { correlationId } = await first().awaitConnectRequest();
-    await stage.advance(300);
+    await fixture.advance(300);
     await first().respond(correlationId, 'REDIRECT', { leaderMemberId: 1, detail: endpoints() });
     const request = await second().awaitConnectRequest();
-    await stage.advance(300);
+    await fixture.advance(300);
     await second().respond(request.correlationId, 'OK');
-    expect((await stage.settle(client)).session?.leaderMemberId).toBe(1);
+    expect((await fixture.settle(client)).session?.leaderMemberId).toBe(1);
   });
 
   it('keeps its attempt beyond the message timeout while it may keep trying', async () => {
     const client = connecting({ messageTimeoutNs: '300ms', connectTimeoutMs: 2000 });
     const { correlationId } = await first().awaitConnectRequest();
-    await stage.advance(1000);
+    await fixture.advance(1000);
     await first().respond(correlationId, 'OK');
-    expect((await stage.settle(client)).session?.leaderMemberId).toBe(0);
+    expect((await fixture.settle(client)).session?.leaderMemberId).toBe(0);
   });
 
   it('names the members and a loopback egress channel when no member responds', async () => {
@@ -200,18 +200,18 @@ describe('a ClusterClient', () => {
       egressChannel: 'aeron:udp?endpoint=localhost:0',
       messageTimeoutNs: '50ms',
     });
-    await expect(stage.settle(client)).rejects.toThrow(/10.0.0.1:9002.*egressChannel is a loopback address/);
+    await expect(fixture.settle(client)).rejects.toThrow(/10.0.0.1:9002.*egressChannel is a loopback address/);
   });
 
   it('sends requests in order, also under back pressure', async () => {
     const opening = connecting({ ingressChannel: 'aeron:udp?term-length=64k' });
     await first().respond((await first().awaitConnectRequest()).correlationId, 'OK');
-    const client = await stage.settle(opening);
+    const client = await fixture.settle(opening);
     const indexes = Array.from({ length: 30 }, (_, i) => i);
     for (const i of indexes) {
       client.request(String(i).padEnd(7000), () => false).catch(() => undefined);
     }
-    await stage.until(() => first().texts.length === indexes.length);
+    await fixture.until(() => first().texts.length === indexes.length);
     expect(first().texts.map(Number)).toEqual(indexes);
   });
 
@@ -219,7 +219,7 @@ describe('a ClusterClient', () => {
     for (const text of responses) {
       await first().message(text);
     }
-    return (await stage.settle(Promise.all(requests))).map((message) => message.text());
+    return (await fixture.settle(Promise.all(requests))).map((message) => message.text());
   };
 
   it('gives each response to the oldest request that accepts it, and checks no later request', async () => {
@@ -255,10 +255,10 @@ describe('a ClusterClient', () => {
     for (const [i, options] of [{}, { timeoutMs: 300 }, { signal }, { signal }, { timeoutMs: 100 }].entries()) {
       client.request('', () => true, options).catch((error) => ends.push(`${i} ${error.code ?? error}`));
     }
-    await stage.advance(200);
+    await fixture.advance(200);
     controller.abort('aborted');
-    await stage.advance(200);
-    await stage.settle(client.close());
+    await fixture.advance(200);
+    await fixture.settle(client.close());
     expect(ends).toEqual(['4 TIMEOUT', '2 aborted', '3 aborted', '1 TIMEOUT', '0 CLOSED']);
   });
 
@@ -275,21 +275,21 @@ describe('a ClusterClient', () => {
     const fatal = client.request('fatal', () => false, { idempotent: true }).catch(String);
     client.request('harmless', () => false, { idempotent: true }).catch(() => undefined);
     for (const [round, pauseNs] of [200e6, 400e6, 800e6].entries()) {
-      await stage.until(() => first().texts.length === 2 * (round + 1));
+      await fixture.until(() => first().texts.length === 2 * (round + 1));
       const closedNs = clock.nanoTime();
       await first().respond(0, 'CLOSED', { detail: 'SERVICE_ACTION' });
       const { correlationId } = await first().awaitConnectRequest();
       expect(clock.nanoTime() - closedNs).toBeGreaterThanOrEqual(pauseNs);
       await first().respond(correlationId, 'OK');
     }
-    await stage.until(() => first().texts.length > 6);
+    await fixture.until(() => first().texts.length > 6);
     expect(first().texts.slice(6)).toEqual(['harmless']);
     expect(await fatal).toContain('closed 3 sessions');
   });
 
   it('sends keep-alives while idle', async () => {
     await connected();
-    await stage.advance(5000, 5); // the test is about the rate
+    await fixture.advance(5000, 5); // the test is about the rate
     expect(first().keepAliveCount).toBeGreaterThanOrEqual(4);
     expect(first().keepAliveCount).toBeLessThanOrEqual(6);
   });
@@ -302,10 +302,10 @@ describe('a ClusterClient', () => {
       await first().message(text);
     }
     await first().message('for somebody else', 99);
-    await stage.advance(100);
+    await fixture.advance(100);
     const read: (string | undefined)[] = [];
     while (read.length < texts.length) {
-      read.push((await stage.settle(messages.next())).value?.text());
+      read.push((await fixture.settle(messages.next())).value?.text());
     }
     expect(read).toEqual(texts);
   });

@@ -282,8 +282,8 @@ describe('any two changes and a vote', () => {
 describe('a change in the background', () => {
   /** Adds a set of snapshots, and continues until the sync of the file with this index has started. */
   function begin(seed: number, fileIndex: number) {
-    const stage = start(seed);
-    const { world, member } = stage;
+    const fixture = start(seed);
+    const { world, member } = fixture;
     member.recordingLog.appendSnapshot({ ...SNAPSHOT, logPosition: 1024, recordingId: 3, serviceId: 0 });
     member.recordingLog.appendSnapshot({ ...SNAPSHOT, logPosition: 1024, recordingId: 4, serviceId: -1 });
     const task = member.storeInBackground();
@@ -292,7 +292,7 @@ describe('a change in the background', () => {
       world.step(2e6);
       task.next();
     }
-    return { ...stage, task };
+    return { ...fixture, task };
   }
 
   it.each([0, 1, 2])('is atomic after a power failure during the sync of file %i', (fileIndex) => {

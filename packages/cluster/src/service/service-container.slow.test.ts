@@ -53,24 +53,24 @@ class ListService implements ClusteredService {
 }
 
 describe('a service container', () => {
-  let stage: ArchiveFixture;
+  let fixture: ArchiveFixture;
   let errors: string[];
   let reported: Error[];
 
   beforeEach(async () => {
-    stage = await ArchiveFixture.open();
+    fixture = await ArchiveFixture.open();
     errors = [];
     reported = [];
   });
 
   const launch = async (service: ClusteredService): Promise<ClusteredServiceContainer> => {
-    const container = await stage.settle(
+    const container = await fixture.settle(
       ClusteredServiceContainer.launch({
         service,
-        aeronDirectoryName: stage.archive.config.aeronDirectoryName,
+        aeronDirectoryName: fixture.archive.config.aeronDirectoryName,
         clusterDirectoryName: '/data/cluster',
         callingThread: 'invoked',
-        platform: stage.platform(),
+        platform: fixture.platform(),
         environment: {},
         egressQueueBytes: 2000,
         logger: testLogger(),
@@ -80,12 +80,12 @@ describe('a service container', () => {
         },
       }),
     );
-    stage.invoke(container.invoker);
+    fixture.invoke(container.invoker);
     return container;
   };
 
   const joined = async (service: ClusteredService): Promise<ScriptedModule> => {
-    const module = await ScriptedModule.open(stage);
+    const module = await ScriptedModule.open(fixture);
     await launch(service);
     expect(await module.awaitAck(0)).toMatchObject({ logPosition: 0, serviceId: 0 });
     await module.openLog();
@@ -100,7 +100,7 @@ describe('a service container', () => {
     module.message(1, 'two');
     module.commit(position);
     await module.until(() => service.list.length === 1);
-    await stage.throughout(100, () => expect(service.list).toEqual(['one']));
+    await fixture.throughout(100, () => expect(service.list).toEqual(['one']));
     expect(service.cluster).toMatchObject({ logPosition: position, time: module.time - 1, role: 'LEADER' });
     module.commit();
     await module.until(() => service.list.length === 2);
@@ -116,7 +116,7 @@ describe('a service container', () => {
     module.commit(
       module.append('SessionMessageHeader', { leadershipTermId: 0, clusterSessionId: 3, timestamp }, 'now'),
     );
-    const egress = await stage.settle(cluster.aeron.addSubscription('aeron:ipc', 102));
+    const egress = await fixture.settle(cluster.aeron.addSubscription('aeron:ipc', 102));
     const found: bigint[] = [];
     const onFragment = (buffer: AtomicBuffer, offset: number, length: number): void => {
       const start = offset + SESSION_HEADER_LENGTH;
@@ -131,7 +131,7 @@ describe('a service container', () => {
     module.join({ logSessionId: 99 }); // this log does not exist
     module.join();
     expect(await module.awaitAck(3)).toMatchObject({ ackId: 3 });
-    await stage.throughout(100, () => {
+    await fixture.throughout(100, () => {
       expect(module.acks).toHaveLength(4);
       expect(errors).toEqual([]);
     });
@@ -152,7 +152,7 @@ describe('a service container', () => {
       module.message(1, `m${i}`);
     }
     module.commit();
-    await stage.throughout(500, () => expect(service.list.length).toBeLessThan(5));
+    await fixture.throughout(500, () => expect(service.list.length).toBeLessThan(5));
     module.isReading = true;
     await module.until(() => module.requests.length === 55);
     const expected = [0, 1, 2, 3, 4].flatMap((m) => [
@@ -169,9 +169,9 @@ describe('a service container', () => {
     await module.until(() => service.list.length === 1);
     module.message(1, 'two');
     module.message(1, 'three');
-    await stage.advance(50); // the archive stores it
+    await fixture.advance(50); // the archive stores it
     module.loseLog();
-    await stage.until(() => service.events.includes('role FOLLOWER'));
+    await fixture.until(() => service.events.includes('role FOLLOWER'));
     expect(service.list).toEqual(['one']);
     await module.openLog({ role: 0 });
     const { logPosition } = module;
@@ -189,10 +189,10 @@ describe('a service container', () => {
     const module = await joined(service);
     const long = 'x'.repeat(3000);
     module.message(1, long);
-    module.commit(stage.driver.config.ipcMtuLength);
-    await stage.advance(50);
+    module.commit(fixture.driver.config.ipcMtuLength);
+    await fixture.advance(50);
     module.loseLog();
-    await stage.until(() => service.events.includes('role FOLLOWER'));
+    await fixture.until(() => service.events.includes('role FOLLOWER'));
     await module.openLog({ role: 0 });
     module.commit();
     await module.awaitAck(2);
@@ -206,9 +206,9 @@ describe('a service container', () => {
       const module = await joined(service);
       module.message(1, 'one');
       module.message(1, 'two');
-      await stage.advance(50);
+      await fixture.advance(50);
       module.loseLog();
-      await stage.until(() => service.events.includes('role FOLLOWER'));
+      await fixture.until(() => service.events.includes('role FOLLOWER'));
       service[moment === 'catches up' ? 'onText' : 'onRoleChange'] = () => {
         throw new AgentTerminationError('a bug');
       };
@@ -222,7 +222,7 @@ describe('a service container', () => {
   it('does no background work before the service has started', async () => {
     const doBackgroundWork = jest.fn(() => 0);
     await launch({ onSessionMessage: () => undefined, doBackgroundWork });
-    await stage.throughout(10, () => expect(doBackgroundWork).not.toHaveBeenCalled());
+    await fixture.throughout(10, () => expect(doBackgroundWork).not.toHaveBeenCalled());
   });
 
   it('offers the same bytes, and rejects the same messages, with and without back pressure', async () => {
@@ -267,7 +267,7 @@ describe('a service container', () => {
     }
     await module.until(() => service.list.length === 3);
     const cluster = service.cluster as Cluster;
-    const egress = await stage.settle(
+    const egress = await fixture.settle(
       cluster.aeron.addSubscription('aeron:ipc', cluster.session(3)?.responseStreamId ?? 0),
     );
     const received: string[] = [];
@@ -299,11 +299,11 @@ describe('a service container', () => {
 
   it('joins a log that comes late', async () => {
     const service = new ListService();
-    const module = await ScriptedModule.open(stage);
+    const module = await ScriptedModule.open(fixture);
     await launch(service);
     await module.awaitAck(0);
     await module.openLog({ logSessionId: 1234 });
-    await stage.until(() => errors.length > 0, 11_000, 10);
+    await fixture.until(() => errors.length > 0, 11_000, 10);
     expect(errors[0]).toContain('retrying');
     module.join();
     await module.awaitAck(1);
@@ -325,8 +325,8 @@ describe('a service container', () => {
     const next = new ListService();
     const recovery = { leadershipTermId: 0, logPosition, timestamp: 1234, snapshotRecordingIds: [recordingId] };
     await module.close();
-    await stage.until(() => service.events.includes('terminate'));
-    const nextModule = await ScriptedModule.open(stage, recovery);
+    await fixture.until(() => service.events.includes('terminate'));
+    const nextModule = await ScriptedModule.open(fixture, recovery);
     await launch(next);
     expect(await nextModule.awaitAck(0)).toMatchObject({ logPosition });
     expect(next.list).toEqual(['one', 'x'.repeat(3000)]);
@@ -361,8 +361,8 @@ describe('a service container', () => {
     module.commit();
     const { relevantId, logPosition } = await module.awaitAck(2);
     await module.close();
-    await stage.until(() => service.events.includes('terminate'));
-    const nextModule = await ScriptedModule.open(stage, {
+    await fixture.until(() => service.events.includes('terminate'));
+    const nextModule = await ScriptedModule.open(fixture, {
       leadershipTermId: 0,
       logPosition,
       timestamp: 1,
@@ -390,9 +390,9 @@ describe('a service container', () => {
     module.commit(module.requestSnapshot());
     const { relevantId, logPosition } = await module.awaitAck(2);
     await module.close();
-    await stage.until(() => service.events.includes('terminate'));
+    await fixture.until(() => service.events.includes('terminate'));
     const recovery = { leadershipTermId: 0, logPosition, timestamp: 1, snapshotRecordingIds: [relevantId] };
-    const nextModule = await ScriptedModule.open(stage, recovery);
+    const nextModule = await ScriptedModule.open(fixture, recovery);
     await launch(Object.assign(new ListService(), { onStart }));
     expect(await nextModule.awaitAck(0)).toMatchObject({ relevantId: -1 });
     expect(errors.join()).toContain(text);
@@ -428,10 +428,10 @@ describe('a service container', () => {
       onStart: () => Promise.reject(new Error('no license')),
       onSessionMessage: () => undefined,
     };
-    const module = await ScriptedModule.open(stage);
+    const module = await ScriptedModule.open(fixture);
     const container = await launch(service);
     expect(await module.awaitAck(0)).toMatchObject({ relevantId: -1 });
-    await expect(stage.settle(container.closed)).rejects.toMatchObject({
+    await expect(fixture.settle(container.closed)).rejects.toMatchObject({
       message: expect.stringContaining('no license'),
     });
   });
@@ -464,11 +464,11 @@ describe('a service container', () => {
     for (let count = 20; count <= 100; count += 20) {
       module.commit(Math.max(...Array.from({ length: 20 }, () => module.message(1, 'noise'))));
       await module.until(() => service.list.length === count);
-      await stage.advance(1000, 50);
+      await fixture.advance(1000, 50);
     }
     module.commit(module.message(2, 'of-alice'));
     await module.until(() => errors.length === 101);
-    const markFile = Buffer.from(stage.platform().files.read('/data/cluster/cluster-mark-service-0.dat'));
+    const markFile = Buffer.from(fixture.platform().files.read('/data/cluster/cluster-mark-service-0.dat'));
     expect(markFile.includes('of-alice')).toBe(true);
   });
 
@@ -488,14 +488,14 @@ describe('a service container', () => {
       service.cluster?.closeSession(3);
     };
     module.commit(module.message(3, 'go'));
-    await stage.advance(10_500, 20);
+    await fixture.advance(10_500, 20);
     await module.until(() => module.requests.includes('close 3'));
     expect(errors).toEqual([expect.stringContaining('is not reading its final messages')]);
   });
 
   it('terminates at the position that the consensus module names', async () => {
     const service = new ListService();
-    const module = await ScriptedModule.open(stage);
+    const module = await ScriptedModule.open(fixture);
     const container = await launch(service);
     await module.awaitAck(0);
     await module.openLog();
@@ -504,25 +504,25 @@ describe('a service container', () => {
     module.send('ServiceTerminationPosition', { logPosition, ackRequired: true });
     module.commit();
     expect(await module.awaitAck(2)).toMatchObject({ logPosition });
-    await stage.settle(container.closed);
+    await fixture.settle(container.closed);
     expect(service).toMatchObject({ list: ['one'], events: ['role LEADER', 'terminate'] });
   });
 
   it('skips a consensus module that has terminated, while the media driver still has its counters', async () => {
-    const old = await ScriptedModule.open(stage);
+    const old = await ScriptedModule.open(fixture);
     const oldContainer = await launch(new ListService());
     await old.awaitAck(0);
     await old.openLog();
-    await stage.settle(oldContainer.close());
+    await fixture.settle(oldContainer.close());
     const container = await launch(new ListService());
-    await stage.until(() => old.canSend);
+    await fixture.until(() => old.canSend);
     old.send('ServiceTerminationPosition', { logPosition: 0, ackRequired: false });
-    await stage.advance(10);
+    await fixture.advance(10);
     await old.close();
-    const { countersReader } = stage.connect();
-    await stage.until(() => findClusterCounter(countersReader, 'COMMIT_POSITION', 0) === undefined);
-    await stage.advance(10);
-    const module = await ScriptedModule.open(stage);
+    const { countersReader } = fixture.connect();
+    await fixture.until(() => findClusterCounter(countersReader, 'COMMIT_POSITION', 0) === undefined);
+    await fixture.advance(10);
+    const module = await ScriptedModule.open(fixture);
     await module.awaitAck(0);
     await module.openLog();
     expect(await module.awaitAck(1)).toMatchObject({ ackId: 1, logPosition: 0 });
@@ -530,17 +530,17 @@ describe('a service container', () => {
   });
 
   it('terminates with its consensus module, also if another counter has got the id of the commit position', async () => {
-    const module = await ScriptedModule.open(stage);
+    const module = await ScriptedModule.open(fixture);
     const container = await launch(new ListService());
     await module.awaitAck(0);
-    const aeron = stage.connect();
+    const aeron = fixture.connect();
     const counterId = findClusterCounter(aeron.countersReader, 'COMMIT_POSITION', 0)?.counterId ?? -1;
     const invoke = jest.spyOn(container.invoker, 'invoke').mockReturnValue(0); // its thread is blocked
     await module.close();
-    await stage.advance(2500, 20);
-    while ((await stage.settle(aeron.addCounter(1001, { label: 'other' }))).id !== counterId);
+    await fixture.advance(2500, 20);
+    while ((await fixture.settle(aeron.addCounter(1001, { label: 'other' }))).id !== counterId);
     invoke.mockRestore();
-    await stage.settle(container.closed);
+    await fixture.settle(container.closed);
   });
 
   it('closes the session of a client that does not read', async () => {

@@ -30,46 +30,54 @@ function ruin({ bytes }: { readonly bytes: Uint8Array }): void {
   new Uint8Array(bytes.buffer).fill(0x7f);
 }
 
-async function launch(stage: ArchiveFixture, service: ClusteredService, skipPositions: string[] = []) {
+async function launch(fixture: ArchiveFixture, service: ClusteredService, skipPositions: string[] = []) {
   const errors: string[] = [];
-  const container = await stage.settle(
+  const container = await fixture.settle(
     ClusteredServiceContainer.launch({
       service,
       skipPositions,
-      aeronDirectoryName: stage.archive.config.aeronDirectoryName,
+      aeronDirectoryName: fixture.archive.config.aeronDirectoryName,
       clusterDirectoryName: '/data/cluster',
       callingThread: 'invoked',
-      platform: stage.platform(),
+      platform: fixture.platform(),
       environment: {},
       logger: testLogger(),
       errorHandler: ({ message }) => void errors.push(message),
     }),
   );
-  stage.invoke(container.invoker);
+  fixture.invoke(container.invoker);
   return errors;
 }
 
 /** Starts a leading service with one session, whose client is connected. */
 async function started(callbacks: Partial<ClusteredService> = {}, skipPositions: string[] = []) {
-  const stage = await ArchiveFixture.open();
-  const module = await ScriptedModule.open(stage);
+  const fixture = await ArchiveFixture.open();
+  const module = await ScriptedModule.open(fixture);
   const given: Cluster[] = [];
   const service: ClusteredService = { onStart: (each) => void given.push(each), onSessionMessage() {}, ...callbacks };
-  const errors = await launch(stage, service, skipPositions);
+  const errors = await launch(fixture, service, skipPositions);
   await module.awaitAck(0);
   await module.openLog();
   await module.awaitAck(1);
   const cluster = given[0] as Cluster;
-  const aeron = stage.connect();
-  const egress = await stage.settle(aeron.addSubscription('aeron:ipc', 102));
+  const aeron = fixture.connect();
+  const egress = await fixture.settle(aeron.addSubscription('aeron:ipc', 102));
   const responses: string[] = [];
   const { onFragment } = new FragmentAssembler((buffer, offset, length) => {
     responses.push(buffer.getUtf8(offset + SESSION_HEADER_LENGTH, length - SESSION_HEADER_LENGTH));
   });
-  stage.invoke({ invoke: () => egress.poll(onFragment, 10) });
+  fixture.invoke({ invoke: () => egress.poll(onFragment, 10) });
   module.commit(module.openSession(SESSION_ID));
   await module.until(() => cluster.session(SESSION_ID)?.maxMessageLength !== undefined && egress.isConnected);
-  return { stage, module, service, cluster, session: cluster.session(SESSION_ID) as ClientSession, responses, errors };
+  return {
+    fixture,
+    module,
+    service,
+    cluster,
+    session: cluster.session(SESSION_ID) as ClientSession,
+    responses,
+    errors,
+  };
 }
 
 type Fixture = Awaited<ReturnType<typeof started>>;
@@ -211,7 +219,7 @@ describe('a callback that overwrites its buffer and header still gets the next m
 
 it('a snapshot has the sessions of the log, whatever the service has done to their fields', async () => {
   const onTerminate = jest.fn();
-  const { stage, module } = await started({
+  const { fixture, module } = await started({
     onSessionOpen(session) {
       session.encodedPrincipal.fill(0);
       Object.assign(session, { id: SESSION_ID, responseChannel: 'aeron:ipc?alias=other' });
@@ -223,11 +231,11 @@ it('a snapshot has the sessions of the log, whatever the service has done to the
   module.commit(module.requestSnapshot());
   const { relevantId, logPosition } = await module.awaitAck(2);
   await module.close();
-  await stage.until(() => onTerminate.mock.calls.length > 0);
+  await fixture.until(() => onTerminate.mock.calls.length > 0);
   const recovery = { leadershipTermId: 0, logPosition, timestamp: 1, snapshotRecordingIds: [relevantId] };
-  const next = await ScriptedModule.open(stage, recovery);
+  const next = await ScriptedModule.open(fixture, recovery);
   const sessions: unknown[] = [];
-  await launch(stage, {
+  await launch(fixture, {
     onStart: (cluster) =>
       void sessions.push(...Array.from(cluster.sessions, (each) => [each.id, ...each.encodedPrincipal])),
     onSessionMessage() {},

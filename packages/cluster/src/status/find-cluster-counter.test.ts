@@ -5,12 +5,12 @@ import { addDescribedCounter } from '@aeron/client/internal';
 import { clusterCounter, findClusterCounter } from './cluster-counter-details.ts';
 
 it('finds the counter of a restarted backup while that of its predecessor still exists', async () => {
-  const stage = await ArchiveFixture.open();
-  const aeron = await stage.settle(
-    Aeron.connect({ platform: stage.platform(), aeronDirectoryName: stage.archive.config.aeronDirectoryName }),
+  const fixture = await ArchiveFixture.open();
+  const aeron = await fixture.settle(
+    Aeron.connect({ platform: fixture.platform(), aeronDirectoryName: fixture.archive.config.aeronDirectoryName }),
   );
   const details = clusterCounter('BACKUP_QUERY_DEADLINE', 0);
-  await stage.settle(addDescribedCounter(aeron, details));
-  const { id } = await stage.settle(addDescribedCounter(aeron, details));
+  await fixture.settle(addDescribedCounter(aeron, details));
+  const { id } = await fixture.settle(addDescribedCounter(aeron, details));
   expect(findClusterCounter(aeron.countersReader, 'BACKUP_QUERY_DEADLINE', 0)?.counterId).toBe(id);
 });

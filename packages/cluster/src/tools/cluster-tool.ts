@@ -27,7 +27,7 @@ import {
 import type { ClusterBackupDependencies } from '../backup/backup-options.ts';
 import { readRecordingLog } from '../files/recording-log.ts';
 import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
-import { isMirror } from '../points/backup-directory.ts';
+import { isMirror } from '../restore-points/backup-directory.ts';
 import { CLUSTER_COMMANDS, type CommandRow } from './commands.ts';
 import { withNode } from './live-node.ts';
 import { clusterDirectoryOf } from './mark-files.ts';

@@ -3,12 +3,12 @@
 import { delay } from '@aeron/client/internal';
 import { ConfigurationError, EXIT_SUCCESS, Progress, type Task, withFields } from '@aeron/core/internal';
 import { DISK_STEP } from '../files/file-block-reader.ts';
-import { BackupDirectory, isMirror } from '../points/backup-directory.ts';
-import { choosePoint, earlierIncarnations, expiredIds, type RestoreTarget } from '../points/choose-points.ts';
-import { importMirror } from '../points/import-mirror.ts';
-import { formatPositions, partsOf, timeText, totalBytes } from '../points/manifest.ts';
-import { describeUnverified } from '../points/point-incarnation.ts';
-import { restoredBytesOf } from '../points/write-point.ts';
+import { BackupDirectory, isMirror } from '../restore-points/backup-directory.ts';
+import { choosePoint, earlierIncarnations, expiredIds, type RestoreTarget } from '../restore-points/choose-points.ts';
+import { importMirror } from '../restore-points/import-mirror.ts';
+import { formatPositions, partsOf, timeText, totalBytes } from '../restore-points/manifest.ts';
+import { describeUnverified } from '../restore-points/point-incarnation.ts';
+import { restoredBytesOf } from '../restore-points/write-point.ts';
 import { scratchDirectoryOf } from './embedded-archive.ts';
 import { whileStopped } from './mark-files.ts';
 import { type ClusterToolContext, fail } from './tool-context.ts';

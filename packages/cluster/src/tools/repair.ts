@@ -21,12 +21,12 @@ import {
   parseFileList,
   serviceFilesDirectory,
 } from '../files/service-file-list.ts';
-import { backupFileSources } from '../points/backup-directory.ts';
-import { listsTopicFile } from '../points/service-kind.ts';
 import { problemsText, SourcePool } from '../recordings/fetch-file.ts';
 import type { FileSource } from '../recordings/file-sources.ts';
 import { repairBlocks } from '../recordings/repair-blocks.ts';
 import { readStoredSnapshot } from '../recordings/snapshot-format.ts';
+import { backupFileSources } from '../restore-points/backup-directory.ts';
+import { listsTopicFile } from '../restore-points/service-kind.ts';
 import { servicesDirectory } from './mark-files.ts';
 import { recordingsOf } from './stored-log.ts';
 import { type ClusterToolContext, fail, fieldsText, runDiskTask } from './tool-context.ts';

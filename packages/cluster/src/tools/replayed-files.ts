@@ -8,7 +8,7 @@ import { readAroundBadSectors } from '@aeron/archive/internal';
 import { AgentTerminationError, type Files, withOpenFile } from '@aeron/core/internal';
 import type { ByteRange } from '../files/byte-ranges.ts';
 import { fileCorruptionText, filePath, type ListedFile } from '../files/service-file-list.ts';
-import type { ReadFile } from '../points/backup-directory.ts';
+import type { ReadFile } from '../restore-points/backup-directory.ts';
 import { FileStore } from '../service/file-store.ts';
 import { ServiceFiles } from '../service/service-files.ts';
 

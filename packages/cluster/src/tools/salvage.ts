@@ -21,8 +21,8 @@ import { type MemberRecord, readNewestCopy, validEntries } from '../files/member
 import { latestSnapshots, type RecordingLogEntry, snapshotSets } from '../files/recording-log-entry.ts';
 import { clearRemovalMarker } from '../files/removal-marker.ts';
 import { recordingIdentity } from '../module/recovery/inspect-disk.ts';
-import { timeText } from '../points/manifest.ts';
-import { SnapshotAndLogReader } from '../points/read-point.ts';
+import { timeText } from '../restore-points/manifest.ts';
+import { SnapshotAndLogReader } from '../restore-points/read-point.ts';
 import { whileStopped } from './mark-files.ts';
 import {
   describeIncarnation,

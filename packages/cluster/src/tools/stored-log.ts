@@ -16,11 +16,11 @@ import { RECORDING_LOG_NAME, readRecordingLog } from '../files/recording-log.ts'
 import { type RecordingLogEntry, snapshotSets } from '../files/recording-log-entry.ts';
 import { serviceFilesDirectory } from '../files/service-file-list.ts';
 import { recordingIdentity } from '../module/recovery/inspect-disk.ts';
-import { BackupDirectory, fileReader, type ReadFile } from '../points/backup-directory.ts';
-import { choosePoint } from '../points/choose-points.ts';
-import { olderRestorePoint } from '../points/manifest.ts';
-import { storedRecordingOf } from '../points/recording-parts.ts';
 import { readStoredSnapshot, type StoredSnapshot } from '../recordings/snapshot-format.ts';
+import { BackupDirectory, fileReader, type ReadFile } from '../restore-points/backup-directory.ts';
+import { choosePoint } from '../restore-points/choose-points.ts';
+import { olderRestorePoint } from '../restore-points/manifest.ts';
+import { storedRecordingOf } from '../restore-points/recording-parts.ts';
 import { clusterDirectoryCandidates } from './mark-files.ts';
 import { rejectArchiveDirectory } from './point-commands.ts';
 import type { ClusterToolContext } from './tool-context.ts';

@@ -8,10 +8,16 @@ import { directorySettings } from '../config/directory-settings.ts';
 import { ROLES } from '../consensus/states.ts';
 import { ServiceAcks } from '../module/base/service-acks.ts';
 import { ServiceLink } from '../module/base/service-link.ts';
-import type { BackupDirectory } from '../points/backup-directory.ts';
-import { choosePoint } from '../points/choose-points.ts';
-import { formatPositions, olderRestorePoint, partsOf, type RestorePoint, totalBytes } from '../points/manifest.ts';
-import { checkFreeSpace, LOG_RECORDING_ID, writePoint } from '../points/write-point.ts';
+import type { BackupDirectory } from '../restore-points/backup-directory.ts';
+import { choosePoint } from '../restore-points/choose-points.ts';
+import {
+  formatPositions,
+  olderRestorePoint,
+  partsOf,
+  type RestorePoint,
+  totalBytes,
+} from '../restore-points/manifest.ts';
+import { checkFreeSpace, LOG_RECORDING_ID, writePoint } from '../restore-points/write-point.ts';
 import { ClusteredServiceContainer } from '../service/service-container.ts';
 import { clusterCounter, recoveryCounter } from '../status/cluster-counter-details.ts';
 import { scratchDirectoryOf, toolLogger, withEmbeddedArchive } from './embedded-archive.ts';

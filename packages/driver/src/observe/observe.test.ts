@@ -80,8 +80,8 @@ it.each<[string, 'stands' | 'moves', Partial<Record<keyof typeof STAGES, number>
   ['NAKs arrive', 'moves', { ...FULL, published: 100, naks: 0 }, ['LOSS']],
   ['NAKs arrived long ago', 'stands', { ...FULL, published: 100, naks: 9 }, []],
 ])('%s, and the stream %s', (_what, motion, positions, expected) => {
-  const counters = Object.entries(positions).map(([stage, value]) => {
-    const [name, sourceId] = STAGES[stage as keyof typeof STAGES];
+  const counters = Object.entries(positions).map(([fixture, value]) => {
+    const [name, sourceId] = STAGES[fixture as keyof typeof STAGES];
     return { id: driver.addToStream(name, sourceId), value };
   });
   const codes = [0, 1, 2, 3].map((step) => {

@@ -45,7 +45,7 @@ export class FeedSimulation implements SimulatedRun, Feed {
   readonly history = new FeedHistory();
   readonly channel: string;
   readonly resumes: boolean;
-  readonly #stage: ArchiveFixture;
+  readonly #fixture: ArchiveFixture;
   readonly #log: RunLog;
   readonly #machines: Machine[];
   readonly #publisher: Publisher;
@@ -55,12 +55,12 @@ export class FeedSimulation implements SimulatedRun, Feed {
 
   constructor(seed: number) {
     this.world = new SimulatedWorld(seed);
-    this.#stage = new ArchiveFixture(this.world);
+    this.#fixture = new ArchiveFixture(this.world);
     this.#log = new RunLog(this.world);
     const [from, to] = this.random.pick(LAYOUTS);
     this.channel = `aeron:${to === VAULT ? 'ipc?' : `udp?control=${from}:9000|control-mode=dynamic|`}term-length=64k`;
     this.resumes = this.random.chance(0.7);
-    this.#machines = [...new Set([VAULT, from, to])].map((name) => new Machine(this.#stage, name));
+    this.#machines = [...new Set([VAULT, from, to])].map((name) => new Machine(this.#fixture, name));
     this.#publisher = new Publisher('publisher', this.#machine(from), this);
     const leftOut = this.random.pick(READER_KINDS);
     this.#joiners = READER_KINDS.filter((kind) => kind !== leftOut).map(
@@ -88,14 +88,14 @@ export class FeedSimulation implements SimulatedRun, Feed {
 
   async run(drawn: Properties = {}): Promise<RunSummary> {
     const { random } = this;
-    this.#stage.properties = drawn;
+    this.#fixture.properties = drawn;
     await this.#createRecording();
     await this.#startAll();
     for (let count = random.nextBetween(2, 5); count > 0; count--) {
       await (random.chance(0.6) ? this.#awaitRecovery() : undefined);
-      await this.#stage.advance(random.nextInt(1500), STEP_MS);
+      await this.#fixture.advance(random.nextInt(1500), STEP_MS);
       await this.#injectFault();
-      await this.#stage.advance(random.nextInt(random.pick([500, 5000])), STEP_MS);
+      await this.#fixture.advance(random.nextInt(random.pick([500, 5000])), STEP_MS);
       await this.#startAll();
     }
     await this.#awaitRecovery();
@@ -165,9 +165,9 @@ export class FeedSimulation implements SimulatedRun, Feed {
 
   async #pause(machine: Machine): Promise<void> {
     machine.isPaused = true;
-    await this.#stage.advance(this.random.nextInt(this.random.pick([3000, 15_000])), 2 * STEP_MS);
+    await this.#fixture.advance(this.random.nextInt(this.random.pick([3000, 15_000])), 2 * STEP_MS);
     machine.isPaused = false;
-    await this.#stage.advance(1500, STEP_MS); // An archive may find now that its driver has timed it out.
+    await this.#fixture.advance(1500, STEP_MS); // An archive may find now that its driver has timed it out.
   }
 
   async #awaitRecovery(): Promise<void> {
@@ -253,7 +253,7 @@ export class FeedSimulation implements SimulatedRun, Feed {
       if (waitedMs > RECOVERY_LIMIT_MS) {
         throw new Violation(`did not come to pass: ${what}`);
       }
-      await this.#stage.tick(STEP_MS);
+      await this.#fixture.tick(STEP_MS);
     }
     if (this.#violation !== undefined) {
       throw this.#violation;

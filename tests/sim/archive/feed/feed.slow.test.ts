@@ -72,7 +72,7 @@ async function open(options: ArchiveClientOptions = {}, where: 'local' | 'remote
   const plain = () => begin(client.addRecordedPublication(feed.channel, feed.streamId));
   const resuming = (maxUnackedBytes?: number) =>
     begin(client.addRecordedPublication(feed.channel, feed.streamId, { autoRecover: true, maxUnackedBytes }));
-  return { stage: fixture, vault, shop, client, connect, reports, until, settle, read, readToEnd, plain, resuming };
+  return { fixture: fixture, vault, shop, client, connect, reports, until, settle, read, readToEnd, plain, resuming };
 }
 
 const notRecorded = (text: string) =>
@@ -94,7 +94,7 @@ describe('the random run', () => {
 
 describe('a recording', () => {
   it('ends with the image of a publisher that has died, and has all that has arrived', async () => {
-    const { stage: fixture, vault, shop, connect, plain, settle } = await open();
+    const { fixture, vault, shop, connect, plain, settle } = await open();
     const { publication } = await plain();
     const observer = await connect(vault);
     const position = await settle(publication.offerAsync('last'));
@@ -179,7 +179,7 @@ describe('a recorded publication', () => {
   );
 
   it('accepts no message that its closing client does not wait for', async () => {
-    const { stage: fixture, vault, client, connect, plain, settle } = await open({}, 'local');
+    const { fixture, vault, client, connect, plain, settle } = await open({}, 'local');
     const { publication } = await plain();
     let position = publication.offer('new');
     const invoke = (): number => {
@@ -217,15 +217,10 @@ describe('a publication with autoRecover', () => {
     ['kill', 'remote'],
     ['pause', 'remote'],
   ] as const)('survives a %s of a %s archive that lasts almost as long as its limit', async (fault, where) => {
-    const {
-      stage: fixture,
-      vault,
-      client,
-      resuming,
-      settle,
-      readToEnd,
-      reports,
-    } = await open({ reconnectTimeoutNs: '8s' }, where);
+    const { fixture, vault, client, resuming, settle, readToEnd, reports } = await open(
+      { reconnectTimeoutNs: '8s' },
+      where,
+    );
     const { publication } = await resuming();
     const startNs = fixture.world.nowNs;
     vault.isPaused = fault === 'pause';
@@ -243,7 +238,7 @@ describe('a publication with autoRecover', () => {
   });
 
   it('does not mistake a recorded message for a durable one, and sends it again after a power failure', async () => {
-    const { stage: fixture, vault, client, resuming, settle, readToEnd } = await open();
+    const { fixture, vault, client, resuming, settle, readToEnd } = await open();
     const { publication } = await resuming();
     const { faults } = fixture.world.host(VAULT).disk;
     faults.syncMs = Number.POSITIVE_INFINITY;
@@ -282,7 +277,7 @@ describe('a publication with autoRecover', () => {
   it.each(['600ms', '850ms'] as const)(
     'names a full disk as the cause when it gives up after %s',
     async (reconnectTimeoutNs) => {
-      const { stage: fixture, client, resuming, settle } = await open({ reconnectTimeoutNs });
+      const { fixture, client, resuming, settle } = await open({ reconnectTimeoutNs });
       const { publication } = await resuming();
       const volume = fixture.world.host(VAULT).disk.volumeOf(ARCHIVE_DIRECTORY);
       volume.capacity = volume.used;
@@ -293,7 +288,7 @@ describe('a publication with autoRecover', () => {
   );
 
   it('does not mistake the messages of another publisher for its own', async () => {
-    const { stage: fixture, vault, shop, client, connect, resuming, settle } = await open();
+    const { fixture, vault, shop, client, connect, resuming, settle } = await open();
     const { publication } = await resuming();
     fixture.world.network.partition(vault.addresses, shop.addresses);
     const position = publication.offer('ours');
@@ -307,7 +302,7 @@ describe('a publication with autoRecover', () => {
   });
 
   it('does not mistake truncated messages that a restore brings back for its own', async () => {
-    const { stage: fixture, vault, client, settle, readToEnd } = await open();
+    const { fixture, vault, client, settle, readToEnd } = await open();
     const first = (await settle(client.addRecordedPublication(live.channel, live.streamId))).publication;
     await settle(Promise.all([first.offerAsync('old'), first.offerAsync('theirs')]));
     first.close();
@@ -397,15 +392,10 @@ describe('the claims and batches of a publication with autoRecover', () => {
     ['abort', 'kill', ['old', 'behind']],
     ['commit', 'stall', ['old', 'held', 'behind']],
   ] as const)('outlast an outage, and %s after a %s of the archive', async (end, fault, texts) => {
-    const {
-      stage: fixture,
-      vault,
-      client,
-      resuming,
-      settle,
-      until,
-      readToEnd,
-    } = await open({ messageTimeoutNs: '300ms' }, 'local');
+    const { fixture, vault, client, resuming, settle, until, readToEnd } = await open(
+      { messageTimeoutNs: '300ms' },
+      'local',
+    );
     const { publication } = await resuming();
     const { claim } = claimOf(publication, 'held');
     const position = publication.offer('behind');
@@ -423,7 +413,7 @@ describe('the claims and batches of a publication with autoRecover', () => {
   });
 
   it('fail, and acknowledge nothing, if the archive has recorded padding in place of a committed claim', async () => {
-    const { stage: fixture, client, resuming, settle } = await open({}, 'local');
+    const { fixture, client, resuming, settle } = await open({}, 'local');
     const { publication } = await resuming();
     const tryClaim = jest.spyOn(ExclusivePublication.prototype, 'tryClaim');
     const { claim, position } = claimOf(publication, 'held');
@@ -467,14 +457,10 @@ describe('the claims and batches of a publication with autoRecover', () => {
 
 describe('a reader', () => {
   it('outlasts two short stalls of the archive that are far apart', async () => {
-    const {
-      stage: fixture,
-      vault,
-      client,
-      settle,
-      read,
-      until,
-    } = await open({ messageTimeoutNs: '1s', reconnectTimeoutNs: '3s' }, 'local');
+    const { fixture, vault, client, settle, read, until } = await open(
+      { messageTimeoutNs: '1s', reconnectTimeoutNs: '3s' },
+      'local',
+    );
     (await settle(client.addRecordedPublication(ipc.channel, ipc.streamId))).publication.close();
     let timeoutCount = 0;
     const onError = ({ message }: Error): void => {
@@ -534,7 +520,7 @@ describe('a reader', () => {
   });
 
   it.each(['second', 'restarted'])('does not delay a %s publisher', async (kind) => {
-    const { stage: fixture, client, plain, settle, until } = await open();
+    const { fixture, client, plain, settle, until } = await open();
     const first = await plain();
     if (kind === 'restarted') {
       first.publication.close();

@@ -18,12 +18,12 @@ export class Machine {
   stalled: Part | undefined;
   /** The driver and the archive do no work, as on a virtual machine that is suspended. */
   isPaused = false;
-  readonly #stage: ArchiveFixture;
+  readonly #fixture: ArchiveFixture;
   readonly #running = new Map<Part, { readonly server: MediaDriver | Archive; readonly platform: SimulatedPlatform }>();
 
   constructor(fixture: ArchiveFixture, name: string) {
     this.name = name;
-    this.#stage = fixture;
+    this.#fixture = fixture;
     fixture.invoke({
       invoke: () =>
         [...this.#running]
@@ -33,14 +33,14 @@ export class Machine {
   }
 
   get addresses(): readonly string[] {
-    return this.#stage.world.host(this.name).addresses;
+    return this.#fixture.world.host(this.name).addresses;
   }
 
   /** The options of an archive client in a new process. */
   clientOptions() {
     return {
       aeronDirectoryName: AERON_DIRECTORY,
-      platform: this.#stage.world.platform(this.name),
+      platform: this.#fixture.world.platform(this.name),
       ...(this.name !== VAULT && {
         controlRequestChannel: CONTROL_CHANNEL,
         controlResponseChannel: `aeron:udp?endpoint=${this.name}:0`,
@@ -55,8 +55,8 @@ export class Machine {
     }
     for (const part of this.name === VAULT ? (['driver', 'archive'] as const) : (['driver'] as const)) {
       if (!this.#running.has(part)) {
-        const platform = this.#stage.world.platform(this.name);
-        this.#running.set(part, { server: await this.#stage.settle(this.#launch(part, platform)), platform });
+        const platform = this.#fixture.world.platform(this.name);
+        this.#running.set(part, { server: await this.#fixture.settle(this.#launch(part, platform)), platform });
       }
     }
   }
@@ -67,7 +67,7 @@ export class Machine {
       const running = this.#running.get(each);
       this.#running.delete(each);
       if (running !== undefined && ending === 'stop') {
-        await this.#stage.settle(running.server.close());
+        await this.#fixture.settle(running.server.close());
       }
       running?.platform.crash();
     }
@@ -75,15 +75,15 @@ export class Machine {
 
   losePower(): void {
     this.#running.clear();
-    this.#stage.world.losePower(this.name);
+    this.#fixture.world.losePower(this.name);
   }
 
   #launch(part: Part, platform: SimulatedPlatform): Promise<MediaDriver | Archive> {
     const common = {
       aeronDirectoryName: AERON_DIRECTORY,
       threadingMode: 'INVOKER',
-      platform: wokenPlatform(platform, this.#stage.world.seed),
-      properties: this.#stage.properties,
+      platform: wokenPlatform(platform, this.#fixture.world.seed),
+      properties: this.#fixture.properties,
       environment: {},
       errorHandler: () => undefined,
       logger: testLogger(),

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The machine that has the restore points of a cluster with files. */
 import type { ClusterToolOptions } from '@aeron/cluster';
-import { BackupDirectory } from '@aeron/cluster/points/backup-directory';
+import { BackupDirectory } from '@aeron/cluster/restore-points/backup-directory';
 import { hasReported } from '../counter-service.ts';
 import { type FileFixture, withFileFixture } from '../file-fixture.ts';
 import { BACKUP, BackupFixture, VAULT } from './backup-fixture.ts';
 
 export class BackupHost {
   readonly site: FileFixture;
-  readonly stage: BackupFixture;
+  readonly fixture: BackupFixture;
 
   constructor(site: FileFixture) {
     this.site = site;
-    this.stage = new BackupFixture(site.cluster as never);
+    this.fixture = new BackupFixture(site.cluster as never);
   }
 
   get host() {
@@ -29,8 +29,8 @@ export class BackupHost {
 
   /** @returns the exit code and the output, or the error. */
   run(command: string, options?: ClusterToolOptions): Promise<string> {
-    const words = command === 'backup' ? [command, this.stage.endpoints] : command.split(' ');
-    return this.stage.tool(VAULT, BACKUP, words, options).catch((error) => `${error.code} ${error.message}`);
+    const words = command === 'backup' ? [command, this.fixture.endpoints] : command.split(' ');
+    return this.fixture.tool(VAULT, BACKUP, words, options).catch((error) => `${error.code} ${error.message}`);
   }
 
   async backUp(options?: ClusterToolOptions) {
@@ -59,7 +59,7 @@ export class BackupHost {
     const { site } = this;
     const gone = [...site.lengths.keys()].filter((name) => !lengths.has(name));
     site.cluster.permitLoss();
-    await this.stage.restoreAll(options);
+    await this.fixture.restoreAll(options);
     site.lengths.clear();
     lengths.forEach((length, name) => void site.lengths.set(name, length));
     await site.expectWhole();

@@ -9,13 +9,13 @@ import { MessageWriter } from '../../../../packages/cluster/src/protocol/message
 import { type FileFixture, pathOf, withFileFixture } from '../file-fixture.ts';
 import { BACKUP, BackupFixture, PROPERTIES, VAULT } from './backup-fixture.ts';
 
-function stageOf({ cluster }: FileFixture): BackupFixture {
+function backupFixtureOf({ cluster }: FileFixture): BackupFixture {
   return new BackupFixture(cluster as unknown as BackupFixture['cluster']);
 }
 
 it('the mirror of a ClusterBackup has the files, and a restore brings them back', () =>
   withFileFixture({ nodes: 1, stepMs: 4 }, async (site) => {
-    const fixture = stageOf(site);
+    const fixture = backupFixtureOf(site);
     await site.append('a', 70_000, 3);
     await site.cluster.snapshot();
     await site.append('a', 27);
@@ -41,7 +41,9 @@ it('a forced new cluster keeps the files, and gives them to a member that joins'
         node.kill();
       }
       cluster.permitLoss();
-      expect(await stageOf(site).tool(survivor.host.name, '/data/cluster', ['force-new-cluster'])).toMatch(/^0 /);
+      expect(await backupFixtureOf(site).tool(survivor.host.name, '/data/cluster', ['force-new-cluster'])).toMatch(
+        /^0 /,
+      );
       survivor.start();
       await site.expectWhole([survivor]);
       const added = cluster.addNode();
@@ -67,7 +69,7 @@ it('with keys, a replica may read the files, and no name leads out of their dire
     },
     async (site) => {
       const { cluster, leader } = site;
-      const fixture = stageOf(site);
+      const fixture = backupFixtureOf(site);
       await site.append('a', 100);
       await cluster.snapshot();
       const properties = { ...PROPERTIES, ...KEY_PROPERTIES };
@@ -116,7 +118,7 @@ it.each(['when asked', 'when it starts'])(
       { nodes: 1, stepMs: 4, properties: { 'aeron.cluster.accept.standby.snapshots': 'true' } },
       async (site) => {
         const { cluster, leader } = site;
-        const fixture = stageOf(site);
+        const fixture = backupFixtureOf(site);
         const tool = (command: string) => fixture.tool('node0', '/data/cluster', [command]);
         const countOf = (type: string) =>
           fixture.entries('node0', '/data/cluster').filter((entry) => entry.type === type && entry.isValid).length;

@@ -19,16 +19,16 @@ const MAX_PAUSE_MS = 15_000;
 const SEEDS = variants([2, 3], (seed) => seed === 2);
 
 describe('a recording with its live stream', () => {
-  let stage: ArchiveFixture;
+  let fixture: ArchiveFixture;
   let publication: ExclusivePublication;
   let recordingId: number;
   let liveLeftCount = 0;
 
   const open = async (seed: number): Promise<ArchiveClient> => {
-    stage = await ArchiveFixture.open({}, seed);
+    fixture = await ArchiveFixture.open({}, seed);
     liveLeftCount = 0;
-    const archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
-    const recorded = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+    const archive = await fixture.settle(ArchiveClient.connect({ aeron: fixture.connect() }));
+    const recorded = await fixture.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     ({ publication } = recorded);
     ({ recordingId } = recorded.recording);
     return archive;
@@ -36,7 +36,7 @@ describe('a recording with its live stream', () => {
 
   const subscribe = (replayChannel: string, startPosition: number): PersistentSubscription =>
     PersistentSubscription.create({
-      archive: { aeron: stage.connect() },
+      archive: { aeron: fixture.connect() },
       recordingId,
       startPosition,
       liveChannel: LOSABLE_CHANNEL,
@@ -55,7 +55,7 @@ describe('a recording with its live stream', () => {
     const errors: Error[] = [];
     const liveChannel = 'aeron:udp?endpoint=localhost:20999';
     const subscription = PersistentSubscription.create({
-      archive: { aeron: stage.connect(), messageTimeoutNs: '1s' },
+      archive: { aeron: fixture.connect(), messageTimeoutNs: '1s' },
       recordingId,
       startPosition: FROM_START,
       liveChannel,
@@ -65,7 +65,7 @@ describe('a recording with its live stream', () => {
       listener: { onError: (error) => void errors.push(error) },
     });
     let countAfterWarning = 0;
-    await stage.until(() => {
+    await fixture.until(() => {
       publication.offer('tick');
       subscription.poll(() => {
         countAfterWarning += errors.length;
@@ -102,7 +102,7 @@ describe('a recording with its live stream', () => {
         );
         expect(subscription.failureReason).toBeUndefined();
       }
-      await stage.tick();
+      await fixture.tick();
     }
     subscription.close();
     expect(liveLeftCount).toBeGreaterThan(0);
@@ -115,9 +115,9 @@ describe('a recording with its live stream', () => {
     const read: string[] = [];
     const poll = (): number =>
       subscription.poll((buffer, offset, length) => read.push(buffer.getUtf8(offset, length)), 10);
-    await stage.until(() => poll() >= 0 && subscription.isLive);
+    await fixture.until(() => poll() >= 0 && subscription.isLive);
     publication.offer('read');
-    await stage.until(() => poll() > 0);
+    await fixture.until(() => poll() > 0);
     expect(read).toEqual(['read']);
     subscription.close();
   });

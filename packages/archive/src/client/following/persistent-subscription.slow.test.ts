@@ -16,14 +16,16 @@ const END = 64 * OLD.length;
 
 /** An active recording with the messages OLD. Its publication can outlive it. */
 async function open(options: Partial<PersistentSubscriptionOptions> = {}, driverOptions: MediaDriverOptions = {}) {
-  const stage = new ArchiveFixture(new SimulatedWorld(1), driverOptions);
-  await stage.startDriver();
-  await stage.startArchive();
-  const archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
-  const publication = await stage.settle(archive.aeron.addExclusivePublication(CHANNEL, STREAM_ID));
-  const { subscriptionId } = await stage.settle(archive.startRecording(CHANNEL, STREAM_ID));
-  await stage.settle(Promise.all([...OLD.map((text) => publication.offerAsync(text)), archive.awaitRecorded(0, END)]));
-  const aeron = stage.connect();
+  const fixture = new ArchiveFixture(new SimulatedWorld(1), driverOptions);
+  await fixture.startDriver();
+  await fixture.startArchive();
+  const archive = await fixture.settle(ArchiveClient.connect({ aeron: fixture.connect() }));
+  const publication = await fixture.settle(archive.aeron.addExclusivePublication(CHANNEL, STREAM_ID));
+  const { subscriptionId } = await fixture.settle(archive.startRecording(CHANNEL, STREAM_ID));
+  await fixture.settle(
+    Promise.all([...OLD.map((text) => publication.offerAsync(text)), archive.awaitRecorded(0, END)]),
+  );
+  const aeron = fixture.connect();
   const errors: Error[] = [];
   const events: string[] = [];
   const texts: string[] = [];
@@ -43,14 +45,14 @@ async function open(options: Partial<PersistentSubscriptionOptions> = {}, driver
     ...options,
   });
   const poll = () => subscription.poll((buffer, offset, length) => texts.push(buffer.getUtf8(offset, length)), 1);
-  const until = (condition: () => boolean) => stage.until(() => poll() >= 0 && condition(), 5000);
+  const until = (condition: () => boolean) => fixture.until(() => poll() >= 0 && condition(), 5000);
   const stopRecording = async (): Promise<void> => {
-    await stage.settle(archive.stopRecording(subscriptionId));
-    await stage.poll(async () => (await archive.getStopPosition(0)) >= 0);
+    await fixture.settle(archive.stopRecording(subscriptionId));
+    await fixture.poll(async () => (await archive.getStopPosition(0)) >= 0);
   };
   const expectFailure = async (reason: string, text: string): Promise<void> => {
     await until(() => subscription.hasFailed);
-    await stage.throughout(50, poll);
+    await fixture.throughout(50, poll);
     expect(errors).toMatchObject([{ reason, message: expect.stringContaining(text) }]);
     expect(subscription.failureReason).toBe(errors[0]);
   };
@@ -65,7 +67,7 @@ async function open(options: Partial<PersistentSubscriptionOptions> = {}, driver
     return found;
   };
   const seen = { errors, events, texts, counters };
-  return { stage, archive, aeron, publication, subscription, poll, until, stopRecording, expectFailure, ...seen };
+  return { fixture, archive, aeron, publication, subscription, poll, until, stopRecording, expectFailure, ...seen };
 }
 
 describe('a PersistentSubscription', () => {
@@ -85,9 +87,9 @@ describe('a PersistentSubscription', () => {
   );
 
   it('fails when its Aeron client is closed', async () => {
-    const { stage, aeron, subscription, until, expectFailure } = await open();
+    const { fixture, aeron, subscription, until, expectFailure } = await open();
     await until(() => subscription.isLive);
-    await stage.settle(aeron.close());
+    await fixture.settle(aeron.close());
     await expectFailure('GENERIC', 'the Aeron client is closed');
     subscription.close();
   });
@@ -128,14 +130,14 @@ describe('a PersistentSubscription', () => {
   it.each([FROM_LIVE, END])(
     'from %i warns once of a missing publisher, and joins its successor',
     async (startPosition) => {
-      const { stage, archive, publication, subscription, errors, poll, until, stopRecording } = await open({
+      const { fixture, archive, publication, subscription, errors, poll, until, stopRecording } = await open({
         startPosition,
       });
       await stopRecording();
       publication.close();
-      await stage.throughout(7000, poll, 10);
+      await fixture.throughout(7000, poll, 10);
       expect(subscription.state).toBe('AWAIT_LIVE');
-      await stage.settle(archive.extendRecording(0));
+      await fixture.settle(archive.extendRecording(0));
       await until(() => subscription.isLive);
       expect(errors).toMatchObject([
         { message: expect.stringContaining('No image became available on the live subscription') },
@@ -153,32 +155,32 @@ describe('a PersistentSubscription', () => {
   });
 
   it('fails at a gap between the recording and the live stream', async () => {
-    const { stage, archive, publication, texts, stopRecording, expectFailure } = await open();
+    const { fixture, archive, publication, texts, stopRecording, expectFailure } = await open();
     await stopRecording();
-    const other = await stage.settle(archive.aeron.addSubscription(CHANNEL, STREAM_ID));
-    await stage.settle(publication.offerAsync('unrecorded'));
-    await stage.until(() => other.poll(() => undefined, 1) > 0);
+    const other = await fixture.settle(archive.aeron.addSubscription(CHANNEL, STREAM_ID));
+    await fixture.settle(publication.offerAsync('unrecorded'));
+    await fixture.until(() => other.poll(() => undefined, 1) > 0);
     await expectFailure('INVALID_START_POSITION', `livePosition=${END + 64}`);
     expect(texts).toEqual(OLD);
   });
 
   it('fails if a new publisher starts the stream again', async () => {
-    const { stage, archive, publication, subscription, until, stopRecording, expectFailure } = await open();
+    const { fixture, archive, publication, subscription, until, stopRecording, expectFailure } = await open();
     await until(() => subscription.isLive);
     await stopRecording();
     publication.close();
-    await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+    await fixture.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     await expectFailure('GENERIC', `live stream joined at position 0 which is earlier than last seen position ${END}`);
   });
 
   it.each([END, 4 * END])('fails if a new publisher replaces the recorded one at position %i', async (position) => {
-    const { stage, archive, publication, subscription, until, stopRecording, expectFailure } = await open();
+    const { fixture, archive, publication, subscription, until, stopRecording, expectFailure } = await open();
     await until(() => subscription.isLive);
     await stopRecording();
     const uri = ChannelUri.parse(CHANNEL);
     uri.initialPosition(position, publication.initialTermId + 1, publication.termBufferLength);
     publication.close();
-    await stage.settle(archive.aeron.addExclusivePublication(uri.toString(), STREAM_ID));
+    await fixture.settle(archive.aeron.addExclusivePublication(uri.toString(), STREAM_ID));
     await expectFailure('GENERIC', 'another publisher replaced the recorded publisher');
   });
 });

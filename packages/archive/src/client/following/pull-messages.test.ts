@@ -5,8 +5,8 @@ import { ArchiveClient } from '../archive-client.ts';
 import { type MessageSource, pullMessages } from './pull-messages.ts';
 
 it('does not wait between the reads of a long message', async () => {
-  const stage = await ArchiveFixture.open();
-  const archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
+  const fixture = await ArchiveFixture.open();
+  const archive = await fixture.settle(ArchiveClient.connect({ aeron: fixture.connect() }));
   const message = {} as Message;
   let readsLeft = 10_000;
   const source: MessageSource = {
@@ -17,5 +17,5 @@ it('does not wait between the reads of a long message', async () => {
     close: () => undefined,
   };
   const next = pullMessages(archive, source, undefined).next();
-  expect((await stage.settle(next, 1)).value).toBe(message);
+  expect((await fixture.settle(next, 1)).value).toBe(message);
 });

@@ -12,17 +12,17 @@ const MESSAGE_LENGTH = 3000;
 const SEGMENT_LENGTH = 2 ** 18;
 
 describe('the messages of a recording', () => {
-  let stage: ArchiveFixture;
+  let fixture: ArchiveFixture;
   let archive: ArchiveClient;
   let publication: ExclusivePublication;
   let recordingId: number;
   let published = 0;
 
   beforeEach(async () => {
-    stage = await ArchiveFixture.open();
-    archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect(), messageTimeoutNs: '2s' }));
+    fixture = await ArchiveFixture.open();
+    archive = await fixture.settle(ArchiveClient.connect({ aeron: fixture.connect(), messageTimeoutNs: '2s' }));
     published = 0;
-    const recorded = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+    const recorded = await fixture.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     ({ publication } = recorded);
     ({ recordingId } = recorded.recording);
   });
@@ -31,9 +31,9 @@ describe('the messages of a recording', () => {
   const publish = async (count: number): Promise<number> => {
     let position = 0;
     for (const end = published + count; published < end; published++) {
-      position = await stage.settle(publication.offerAsync(`${published} `.padEnd(MESSAGE_LENGTH, '.')));
+      position = await fixture.settle(publication.offerAsync(`${published} `.padEnd(MESSAGE_LENGTH, '.')));
     }
-    return stage.settle(archive.awaitRecorded(recordingId, position));
+    return fixture.settle(archive.awaitRecorded(recordingId, position));
   };
 
   /** The numbers of the messages, up to `count`. */
@@ -51,17 +51,17 @@ describe('the messages of a recording', () => {
   const upTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
 
   it('end where the recording is at the moment', async () => {
-    expect(await stage.settle(read())).toEqual([]);
+    expect(await fixture.settle(read())).toEqual([]);
     await publish(100);
-    expect(await stage.settle(read())).toEqual(upTo(100));
-    expect(await stage.settle(read({ replayChannel: UDP }))).toEqual(upTo(100));
+    expect(await fixture.settle(read())).toEqual(upTo(100));
+    expect(await fixture.settle(read({ replayChannel: UDP }))).toEqual(upTo(100));
   });
 
   it('end at a position, or start there', async () => {
     const middle = await publish(30);
     await publish(30);
-    expect(await stage.settle(read({ end: middle }))).toEqual(upTo(30));
-    expect(await stage.settle(read({ from: middle }))).toEqual(upTo(60).slice(30));
+    expect(await fixture.settle(read({ end: middle }))).toEqual(upTo(30));
+    expect(await fixture.settle(read({ from: middle }))).toEqual(upTo(60).slice(30));
   });
 
   it('follow the recording until it stops', async () => {
@@ -69,7 +69,7 @@ describe('the messages of a recording', () => {
     const reading = read({ end: 'stopped' });
     await publish(50);
     publication.close();
-    expect(await stage.settle(reading)).toEqual(upTo(60));
+    expect(await fixture.settle(reading)).toEqual(upTo(60));
   });
 
   it('continue when the recording does', async () => {
@@ -77,10 +77,10 @@ describe('the messages of a recording', () => {
     for (let round = 0; round < 10; round++) {
       await publish(10);
       publication.close();
-      await stage.poll(async () => (await archive.getStopPosition(recordingId)) >= 0);
-      ({ publication } = await stage.settle(archive.extendRecording(recordingId)));
+      await fixture.poll(async () => (await archive.getStopPosition(recordingId)) >= 0);
+      ({ publication } = await fixture.settle(archive.extendRecording(recordingId)));
     }
-    expect(await stage.settle(reading)).toEqual(upTo(100));
+    expect(await fixture.settle(reading)).toEqual(upTo(100));
   });
 
   it.each([CHANNEL, UDP])('wait for a slow application, over %s', async (replayChannel) => {
@@ -96,20 +96,20 @@ describe('the messages of a recording', () => {
         }
       }
     })();
-    await stage.settle(reading, 200_000);
+    await fixture.settle(reading, 200_000);
     expect(numbers).toEqual(upTo(200));
   });
 
   it('survive an archive shutdown', async () => {
     await publish(100);
     publication.close();
-    await stage.until(() => publication.isClosed);
+    await fixture.until(() => publication.isClosed);
     const numbers: number[] = [];
     for await (const message of settled(archive.replay(recordingId, { replayChannel: UDP }))) {
       numbers.push(Number.parseInt(message.text(), 10));
       if (numbers.length === 40) {
-        stage.killArchive();
-        await stage.startArchive();
+        fixture.killArchive();
+        await fixture.startArchive();
       }
     }
     expect(numbers).toEqual(upTo(100));
@@ -120,22 +120,24 @@ describe('the messages of a recording', () => {
     const end = await publish(100);
     publication.close();
     const reading = read({ end: 'never' });
-    await stage.advance(500);
-    await stage.settle(archive.truncateRecording(recordingId, startOfSecond));
+    await fixture.advance(500);
+    await fixture.settle(archive.truncateRecording(recordingId, startOfSecond));
     const isMissing = { code: 'ARCHIVE', reason: 'INVALID_START_POSITION' };
-    await expect(stage.settle(reading)).rejects.toMatchObject({ code: 'ARCHIVE', reason: 'RECORDING_REWRITTEN' });
-    await expect(stage.settle(read({ from: end }))).rejects.toMatchObject(isMissing);
-    await stage.settle(archive.purgeSegments(recordingId, startOfSecond));
-    await expect(stage.settle(read({ from: 0, end: 'never' }))).rejects.toMatchObject(isMissing);
-    await stage.settle(archive.purgeRecording(recordingId));
-    await expect(stage.settle(read({ end: 'stopped' }))).rejects.toMatchObject({ reason: 'RECORDING_NOT_FOUND' });
+    await expect(fixture.settle(reading)).rejects.toMatchObject({ code: 'ARCHIVE', reason: 'RECORDING_REWRITTEN' });
+    await expect(fixture.settle(read({ from: end }))).rejects.toMatchObject(isMissing);
+    await fixture.settle(archive.purgeSegments(recordingId, startOfSecond));
+    await expect(fixture.settle(read({ from: 0, end: 'never' }))).rejects.toMatchObject(isMissing);
+    await fixture.settle(archive.purgeRecording(recordingId));
+    await expect(fixture.settle(read({ end: 'stopped' }))).rejects.toMatchObject({ reason: 'RECORDING_NOT_FOUND' });
   });
 
   it.each([CHANNEL, UDP])('end with an error at a hole in a segment, over %s', async (replayChannel) => {
     const hole = await publish(30);
     await publish(1);
-    stage.platform().files.open(`${ARCHIVE_DIRECTORY}/0-0.rec`, 'read-write').write(hole, new Uint8Array(4), 0, 4);
-    await expect(stage.settle(read({ replayChannel }), 10_000)).rejects.toThrow(`end of recording at position=${hole}`);
+    fixture.platform().files.open(`${ARCHIVE_DIRECTORY}/0-0.rec`, 'read-write').write(hole, new Uint8Array(4), 0, 4);
+    await expect(fixture.settle(read({ replayChannel }), 10_000)).rejects.toThrow(
+      `end of recording at position=${hole}`,
+    );
   });
 
   it('start at a point in time', async () => {
@@ -143,18 +145,18 @@ describe('the messages of a recording', () => {
     for (let i = 0; i < 30; i++) {
       times.push(new Date(archive.config.platform.clock.epochMs()));
       await publish(1);
-      await stage.advance(300 * (i % 5));
+      await fixture.advance(300 * (i % 5));
     }
     const isOlderByASecond = (number: number, time: Date): boolean =>
       (times[number]?.getTime() ?? 0) < time.getTime() - 1100;
     for (const [index, time] of times.entries()) {
-      const numbers = await stage.settle(read({ from: time }));
+      const numbers = await fixture.settle(read({ from: time }));
       expect(numbers).toEqual(upTo(30).slice(numbers[0]));
       expect(numbers[0]).toBeLessThanOrEqual(index);
       expect(isOlderByASecond(numbers[0] ?? 0, time)).toBe(false);
     }
-    await stage.advance(1000); // longer than the resolution of the time index
-    expect(await stage.settle(read({ from: new Date(archive.config.platform.clock.epochMs()) }))).toEqual([]);
+    await fixture.advance(1000); // longer than the resolution of the time index
+    expect(await fixture.settle(read({ from: new Date(archive.config.platform.clock.epochMs()) }))).toEqual([]);
   });
 
   it('can’t come on a response channel with a session id', async () => {
@@ -165,7 +167,7 @@ describe('the messages of a recording', () => {
   /** Lets time pass while the next message is awaited. */
   async function* settled<T>(iterable: AsyncIterableIterator<T>): AsyncGenerator<T> {
     for (;;) {
-      const { done, value } = await stage.settle(iterable.next(), 120_000);
+      const { done, value } = await fixture.settle(iterable.next(), 120_000);
       if (done) {
         return;
       }

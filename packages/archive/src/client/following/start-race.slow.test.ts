@@ -10,13 +10,13 @@ const READER_COUNT = 20;
 it.each(['live', 'a position'])(
   'readers that start from %s while the publisher closes get the next message',
   async (start) => {
-    const stage = await ArchiveFixture.open();
-    const archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
+    const fixture = await ArchiveFixture.open();
+    const archive = await fixture.settle(ArchiveClient.connect({ aeron: fixture.connect() }));
     const publish = async (text: string) => {
-      const { publication } = await stage.settle(
+      const { publication } = await fixture.settle(
         archive.addRecordedPublication(CHANNEL, STREAM_ID, { extendLatest: true }),
       );
-      await stage.settle(archive.awaitRecorded(0, await stage.settle(publication.offerAsync(text))));
+      await fixture.settle(archive.awaitRecorded(0, await fixture.settle(publication.offerAsync(text))));
       return publication;
     };
     const readOne = async (position: number): Promise<unknown> => {
@@ -31,15 +31,15 @@ it.each(['live', 'a position'])(
       const { position } = publication;
       if (delayMs < 0) {
         publication.close();
-        await stage.advance(-delayMs);
+        await fixture.advance(-delayMs);
       }
       const reading = readOne(position).catch((error) => error);
-      await stage.advance(Math.max(0, delayMs));
+      await fixture.advance(Math.max(0, delayMs));
       publication.close();
-      await stage.advance(100);
-      await stage.poll(async () => (await archive.getStopPosition(0)) >= 0);
+      await fixture.advance(100);
+      await fixture.poll(async () => (await archive.getStopPosition(0)) >= 0);
       publication = await publish(`after ${delayMs}`);
-      expect(await stage.settle(reading)).toBe(`after ${delayMs}`);
+      expect(await fixture.settle(reading)).toBe(`after ${delayMs}`);
     }
   },
 );

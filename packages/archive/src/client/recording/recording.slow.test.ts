@@ -10,12 +10,12 @@ const STREAM_ID = 1001;
 const HEADER_LENGTH = 32;
 
 describe('recording with an ArchiveClient', () => {
-  let stage: ArchiveFixture;
+  let fixture: ArchiveFixture;
   let archive: ArchiveClient;
 
   beforeEach(async () => {
-    stage = await ArchiveFixture.open();
-    archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
+    fixture = await ArchiveFixture.open();
+    archive = await fixture.settle(ArchiveClient.connect({ aeron: fixture.connect() }));
   });
 
   const readAll = async (recordingId: number): Promise<string[]> => {
@@ -27,31 +27,33 @@ describe('recording with an ArchiveClient', () => {
   };
 
   const publish = (publication: ExclusivePublication, message: string): Promise<number> =>
-    stage.settle(publication.offerAsync(message));
+    fixture.settle(publication.offerAsync(message));
 
   it.each(['before', 'after'])('starts with a publisher that comes %s the request', async (order) => {
-    const aeron = stage.connect();
-    const addPublication = () => stage.settle(aeron.addExclusivePublication(CHANNEL, STREAM_ID));
+    const aeron = fixture.connect();
+    const addPublication = () => fixture.settle(aeron.addExclusivePublication(CHANNEL, STREAM_ID));
     const early = order === 'before' ? await addPublication() : undefined;
     const starting = archive.startRecording(CHANNEL, STREAM_ID);
     const publication = early ?? (await addPublication());
-    const { recordingId, position, subscriptionId } = await stage.settle(starting);
+    const { recordingId, position, subscriptionId } = await fixture.settle(starting);
     expect(position).toBe(0);
     const end = await publish(publication, 'recorded');
-    expect(await stage.settle(archive.awaitRecorded(recordingId, end))).toBe(end);
-    await stage.settle(archive.stopRecording(subscriptionId));
-    expect(await stage.settle(readAll(recordingId))).toEqual(['recorded']);
+    expect(await fixture.settle(archive.awaitRecorded(recordingId, end))).toBe(end);
+    await fixture.settle(archive.stopRecording(subscriptionId));
+    expect(await fixture.settle(readAll(recordingId))).toEqual(['recorded']);
   });
 
   it('reports that there is no publisher, and leaves nothing behind', async () => {
     for (let attempt = 0; attempt < 50; attempt++) {
-      await expect(stage.settle(archive.startRecording(CHANNEL, STREAM_ID, { timeoutMs: 100 }))).rejects.toMatchObject({
+      await expect(
+        fixture.settle(archive.startRecording(CHANNEL, STREAM_ID, { timeoutMs: 100 })),
+      ).rejects.toMatchObject({
         code: 'TIMEOUT',
         message: expect.stringContaining('has no publisher'),
       });
     }
-    expect(await stage.settle(archive.listRecordingSubscriptions(0, 10, ''))).toEqual([]);
-    await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+    expect(await fixture.settle(archive.listRecordingSubscriptions(0, 10, ''))).toEqual([]);
+    await fixture.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
   });
 
   it('rejects the streams on which clients and archive communicate', async () => {
@@ -64,10 +66,10 @@ describe('recording with an ArchiveClient', () => {
 
   it('with extendLatest, continues the newest recording of the same stream, or starts one', async () => {
     const append = async (channel: string, streamId: number, text: string, extend = true): Promise<number> => {
-      const { publication, recording } = await stage.settle(
+      const { publication, recording } = await fixture.settle(
         archive.addRecordedPublication(channel, streamId, { extendLatest: extend }),
       );
-      await stage.settle(archive.awaitRecorded(recording.recordingId, await publish(publication, text)));
+      await fixture.settle(archive.awaitRecorded(recording.recordingId, await publish(publication, text)));
       publication.close();
       return recording.recordingId;
     };
@@ -84,19 +86,19 @@ describe('recording with an ArchiveClient', () => {
         expect(await append(text === 'third' ? `${channel}|sparse=true` : channel, streamId, text)).toBe(index);
       }
     }
-    expect(await stage.settle(readAll(3))).toEqual(['first', 'second', 'third']);
+    expect(await fixture.settle(readAll(3))).toEqual(['first', 'second', 'third']);
     expect(await append(CHANNEL, STREAM_ID, 'apart', false)).toBe(streams.length);
     expect(await append(CHANNEL, STREAM_ID, 'newest')).toBe(streams.length);
-    await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID, { extendLatest: true, autoRecover: true }));
+    await fixture.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID, { extendLatest: true, autoRecover: true }));
     const second = archive.addRecordedPublication(CHANNEL, STREAM_ID, { extendLatest: true, timeoutMs: 100 });
-    await expect(stage.settle(second)).rejects.toMatchObject({ errorCode: 'ACTIVE_RECORDING' });
+    await expect(fixture.settle(second)).rejects.toMatchObject({ errorCode: 'ACTIVE_RECORDING' });
   });
 
   it('refuses to extend a recording that is active or unknown', async () => {
-    const first = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+    const first = await fixture.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     const resuming = archive.extendRecording(first.recording.recordingId, { timeoutMs: 100 });
-    await expect(stage.settle(resuming)).rejects.toMatchObject({ errorCode: 'ACTIVE_RECORDING' });
-    await expect(stage.settle(archive.extendRecording(99))).rejects.toMatchObject({ errorCode: 'UNKNOWN_RECORDING' });
+    await expect(fixture.settle(resuming)).rejects.toMatchObject({ errorCode: 'ACTIVE_RECORDING' });
+    await expect(fixture.settle(archive.extendRecording(99))).rejects.toMatchObject({ errorCode: 'UNKNOWN_RECORDING' });
   });
 
   it('extends a recording wherever it has stopped', async () => {
@@ -106,7 +108,7 @@ describe('recording with an ArchiveClient', () => {
       'behind padding': 5000,
     };
     for (const [where, length] of Object.entries(lengths)) {
-      const first = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+      const first = await fixture.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
       const { recordingId } = first.recording;
       const messages: string[] = [];
       let { publication } = first;
@@ -116,42 +118,44 @@ describe('recording with an ArchiveClient', () => {
           messages.push(`${round} ${i} `.padEnd(length, where));
           end = await publish(publication, messages.at(-1) ?? '');
         }
-        await stage.settle(archive.awaitRecorded(recordingId, end));
+        await fixture.settle(archive.awaitRecorded(recordingId, end));
         publication.close();
-        const resumed = await stage.settle(archive.extendRecording(recordingId));
+        const resumed = await fixture.settle(archive.extendRecording(recordingId));
         expect(resumed.recording).toMatchObject({ recordingId, position: end });
         publication = resumed.publication;
       }
-      expect(await stage.settle(readAll(recordingId))).toEqual(messages);
+      expect(await fixture.settle(readAll(recordingId))).toEqual(messages);
       publication.close();
     }
   });
 
   it('waits for a position that is recorded, and reports if it never will be', async () => {
-    const { publication, recording } = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+    const { publication, recording } = await fixture.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     const { recordingId } = recording;
     const end = await publish(publication, 'last');
-    await expect(stage.settle(archive.awaitRecorded(recordingId, end + 1, { timeoutMs: 100 }))).rejects.toMatchObject({
-      code: 'TIMEOUT',
-    });
+    await expect(fixture.settle(archive.awaitRecorded(recordingId, end + 1, { timeoutMs: 100 }))).rejects.toMatchObject(
+      {
+        code: 'TIMEOUT',
+      },
+    );
     const waiting = archive.awaitRecorded(recordingId, end + 1);
     publication.close();
-    await expect(stage.settle(waiting)).rejects.toThrow(`stopPosition=${end}`);
-    expect(await stage.settle(archive.awaitRecorded(recordingId, end))).toBe(end);
+    await expect(fixture.settle(waiting)).rejects.toThrow(`stopPosition=${end}`);
+    expect(await fixture.settle(archive.awaitRecorded(recordingId, end))).toBe(end);
   });
 
   it('waits until what is recorded would survive a power failure', async () => {
-    stage = await ArchiveFixture.open({ fileSyncIntervalNs: '5s' });
-    archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
-    const { publication, recording } = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+    fixture = await ArchiveFixture.open({ fileSyncIntervalNs: '5s' });
+    archive = await fixture.settle(ArchiveClient.connect({ aeron: fixture.connect() }));
+    const { publication, recording } = await fixture.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     const { recordingId } = recording;
     const end = await publish(publication, 'precious');
-    await stage.settle(archive.awaitRecorded(recordingId, end));
-    expect(await stage.settle(archive.getDurablePosition(recordingId))).toBe(0);
-    expect(await stage.settle(archive.awaitDurable(recordingId, end, { timeoutMs: 100 }))).toBe(end);
+    await fixture.settle(archive.awaitRecorded(recordingId, end));
+    expect(await fixture.settle(archive.getDurablePosition(recordingId))).toBe(0);
+    expect(await fixture.settle(archive.awaitDurable(recordingId, end, { timeoutMs: 100 }))).toBe(end);
     const waiting = archive.awaitDurable(recordingId, end + 1);
     publication.close();
-    await expect(stage.settle(waiting)).rejects.toThrow(`stopPosition=${end}`);
+    await expect(fixture.settle(waiting)).rejects.toThrow(`stopPosition=${end}`);
   });
 
   it('finds recordings by channel, stream and session, however many there are', async () => {
@@ -159,7 +163,7 @@ describe('recording with an ArchiveClient', () => {
     const sessionIds: number[] = [];
     for (let i = 0; i < count; i++) {
       const channel = `${CHANNEL}|alias=${i % 2 === 0 ? 'even' : 'odd'}`;
-      const { publication } = await stage.settle(archive.addRecordedPublication(channel, STREAM_ID + (i % 3)));
+      const { publication } = await fixture.settle(archive.addRecordedPublication(channel, STREAM_ID + (i % 3)));
       sessionIds.push(publication.sessionId);
       publication.close();
     }
@@ -171,9 +175,11 @@ describe('recording with an ArchiveClient', () => {
       return ids;
     };
     const all = Array.from({ length: count }, (_, id) => id);
-    expect(await stage.settle(find({}))).toEqual(all);
-    expect(await stage.settle(find({ channel: 'odd' }))).toEqual(all.filter((id) => id % 2 === 1));
-    expect(await stage.settle(find({ channel: 'odd', streamId: STREAM_ID }))).toEqual(all.filter((id) => id % 6 === 3));
-    expect(await stage.settle(find({ sessionId: sessionIds[7], fromRecordingId: 5 }))).toEqual([7]);
+    expect(await fixture.settle(find({}))).toEqual(all);
+    expect(await fixture.settle(find({ channel: 'odd' }))).toEqual(all.filter((id) => id % 2 === 1));
+    expect(await fixture.settle(find({ channel: 'odd', streamId: STREAM_ID }))).toEqual(
+      all.filter((id) => id % 6 === 3),
+    );
+    expect(await fixture.settle(find({ sessionId: sessionIds[7], fromRecordingId: 5 }))).toEqual([7]);
   });
 });

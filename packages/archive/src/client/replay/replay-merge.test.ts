@@ -17,25 +17,25 @@ const MESSAGE_LENGTH = 2000;
 const REPLAY_STREAM_ID = 2000;
 
 describe('a ReplayMerge', () => {
-  let stage: ArchiveFixture;
+  let fixture: ArchiveFixture;
   let archive: ArchiveClient;
   let publication: ExclusivePublication;
   let recordingId: number;
   let published = 0;
 
   beforeEach(async () => {
-    stage = await ArchiveFixture.open({ maxConcurrentReplays: MERGE_COUNT });
-    archive = await stage.settle(
-      ArchiveClient.connect({ aeron: stage.connect(), errorHandler: (error) => stage.errors.push(error) }),
+    fixture = await ArchiveFixture.open({ maxConcurrentReplays: MERGE_COUNT });
+    archive = await fixture.settle(
+      ArchiveClient.connect({ aeron: fixture.connect(), errorHandler: (error) => fixture.errors.push(error) }),
     );
-    const recorded = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+    const recorded = await fixture.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     ({ publication } = recorded);
     ({ recordingId } = recorded.recording);
     published = 0;
   });
 
   const subscribe = (): Promise<Subscription> =>
-    stage.settle(archive.aeron.addSubscription('aeron:udp?control-mode=manual', STREAM_ID));
+    fixture.settle(archive.aeron.addSubscription('aeron:udp?control-mode=manual', STREAM_ID));
 
   const merge = (subscription: Subscription, more: Partial<ReplayMergeOptions> = {}): ReplayMerge =>
     new ReplayMerge({
@@ -66,8 +66,8 @@ describe('a ReplayMerge', () => {
   };
 
   it('gets from the recording to the live stream without a gap, however many run concurrently', async () => {
-    stage.world.network.setLoopback({ lossRate: 0.01, jitterNs: 50_000 });
-    await stage.until(() => {
+    fixture.world.network.setLoopback({ lossRate: 0.01, jitterNs: 50_000 });
+    await fixture.until(() => {
       publish();
       return published === 100;
     });
@@ -84,7 +84,7 @@ describe('a ReplayMerge', () => {
       reader.poll = () => void reader.merge.poll(assembler.onFragment, 10);
       return reader;
     });
-    await stage.until(() => {
+    await fixture.until(() => {
       publish();
       for (const reader of readers) {
         reader.poll();
@@ -92,7 +92,7 @@ describe('a ReplayMerge', () => {
       return readers.every(({ merge: { isMerged } }) => isMerged);
     });
     const end = published;
-    await stage.until(() => {
+    await fixture.until(() => {
       for (const reader of readers) {
         reader.poll();
       }
@@ -105,23 +105,23 @@ describe('a ReplayMerge', () => {
   });
 
   it('merges from the start of the recording, and replays to the host that the replay channel names', async () => {
-    await stage.settle(publication.offerAsync('old'));
+    await fixture.settle(publication.offerAsync('old'));
     const request = jest.spyOn(archive.session as ArchiveSession, 'request');
     using merging = merge(await subscribe(), {
       startPosition: FROM_START,
       replayChannel: `aeron:udp?endpoint=localhost:0|session-id=${publication.sessionId}`,
       replayDestination: 'aeron:udp?endpoint=0.0.0.0:0',
     });
-    await stage.until(() => merging.poll(() => undefined, 1) >= 0 && merging.isMerged);
+    await fixture.until(() => merging.poll(() => undefined, 1) >= 0 && merging.isMerged);
     expect(request.mock.calls.find(([name]) => name === 'ReplayRequest')?.[1]).toMatchObject({
       replayChannel: expect.stringMatching(/localhost:[1-9]/),
     });
   });
 
   it('fails immediately if it loses the archive while it catches up', async () => {
-    await stage.settle(archive.awaitRecorded(recordingId, await stage.settle(publication.offerAsync('unread'))));
+    await fixture.settle(archive.awaitRecorded(recordingId, await fixture.settle(publication.offerAsync('unread'))));
     using merging = merge(await subscribe());
-    await stage.until(() => merging.doWork() >= 0 && merging.image !== undefined);
+    await fixture.until(() => merging.doWork() >= 0 && merging.image !== undefined);
     archive.session?.close();
     expect(() => merging.doWork()).toThrow('the archive is not connected');
     expect([merging.hasFailed, merging.doWork()]).toEqual([true, 0]);
@@ -130,7 +130,7 @@ describe('a ReplayMerge', () => {
   it('fails if the archive rejects the replay, and can be closed then', async () => {
     const rejected = merge(await subscribe(), { startPosition: 31 });
     await expect(
-      stage.until(() => {
+      fixture.until(() => {
         rejected.doWork();
         return false;
       }),
@@ -142,14 +142,14 @@ describe('a ReplayMerge', () => {
   });
 
   it('fails if the archive is at its replay limit, and can be closed then', async () => {
-    await stage.settle(archive.aeron.addSubscription('aeron:ipc', REPLAY_STREAM_ID));
+    await fixture.settle(archive.aeron.addSubscription('aeron:ipc', REPLAY_STREAM_ID));
     const { limitCounterId, ...fields } = replayFields(recordingId, 'aeron:ipc', REPLAY_STREAM_ID, {});
     for (let i = 0; i < MERGE_COUNT; i++) {
-      await stage.settle(archive.request('ReplayRequest', fields));
+      await fixture.settle(archive.request('ReplayRequest', fields));
     }
     const rejected = merge(await subscribe());
     await expect(
-      stage.until(() => {
+      fixture.until(() => {
         rejected.doWork();
         return false;
       }),
@@ -159,7 +159,7 @@ describe('a ReplayMerge', () => {
   });
 
   it('can be closed at any time, and leaves no replay behind', async () => {
-    await stage.until(() => {
+    await fixture.until(() => {
       publish();
       return published === 20;
     });
@@ -169,20 +169,20 @@ describe('a ReplayMerge', () => {
       const abandoned = merge(subscription);
       for (let i = 0; i < steps; i++) {
         abandoned.poll(() => undefined, 10);
-        await stage.tick();
+        await fixture.tick();
       }
       lastState = abandoned.state;
       abandoned.close();
       subscription.close();
     }
-    await stage.until(() => replayCount() === 0);
+    await fixture.until(() => replayCount() === 0);
   });
 
   it('fails if it makes no progress', async () => {
     const stuck = merge(await subscribe(), { replayDestination: 'aeron:udp?endpoint=localhost:20201' });
-    stage.killArchive();
+    fixture.killArchive();
     await expect(
-      stage.until(() => {
+      fixture.until(() => {
         stuck.doWork();
         return false;
       }),
@@ -198,7 +198,7 @@ describe('a ReplayMerge', () => {
     [{ replayChannel: 'aeron:udp?session-id=5' }, 'Data arrived for sessions'],
   ])('fails if the live stream does not arrive while the replay continues: %j', async (mistake, text) => {
     const wrong = merge(await subscribe(), { ...mistake, mergeProgressTimeoutMs: 500 });
-    const reading = stage.until(() => {
+    const reading = fixture.until(() => {
       publication.offer('tick');
       wrong.poll(() => undefined, 10);
       return wrong.isMerged;
@@ -211,7 +211,7 @@ describe('a ReplayMerge', () => {
     const subscription = await subscribe();
     expect(() => merge(subscription, { replayChannel: 'aeron:ipc' })).toThrow('requires UDP');
     expect(() => merge(subscription, { replayChannel: 'aeron:udp' })).toThrow('must have the session-id');
-    const automatic = await stage.settle(archive.aeron.addSubscription('aeron:udp?endpoint=localhost:0', 1));
+    const automatic = await fixture.settle(archive.aeron.addSubscription('aeron:udp?endpoint=localhost:0', 1));
     expect(() => merge(automatic)).toThrow('control-mode=manual');
   });
 });

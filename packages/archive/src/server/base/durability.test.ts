@@ -19,7 +19,7 @@ const END = SEGMENT_LENGTH + 4 * FRAME_LENGTH;
 function start() {
   const world = new SimulatedWorld(1);
   const platform = world.platform('archive');
-  const stage = new StorageFixture(platform, DIRECTORY);
+  const fixture = new StorageFixture(platform, DIRECTORY);
   const catalog = new Catalog(
     { archiveDirectoryName: DIRECTORY, catalogCapacity: 1024, catalogFileSyncLevel: 0 },
     platform,
@@ -48,13 +48,13 @@ function start() {
     sourceIdentity: 'aeron:ipc',
   });
   catalog.setDurablePosition(0, 0);
-  const stream = stage.newStream({ logFile: '/dev/shm/log', sessionId: 101 });
-  stage.record(stream, recording());
+  const stream = fixture.newStream({ logFile: '/dev/shm/log', sessionId: 101 });
+  fixture.record(stream, recording());
   while (stream.position < END) {
     // The frame between the two short ones crosses a page.
     const length = stream.position === 3072 || stream.position === 4608 ? FRAME_LENGTH / 2 : FRAME_LENGTH;
     stream.offerBytes(new Uint8Array(length - 32).fill(1));
-    stage.settle();
+    fixture.settle();
     stream.doDriverWork();
   }
   const { disk } = world.host('archive');

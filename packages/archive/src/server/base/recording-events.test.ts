@@ -12,8 +12,8 @@ const STREAM_ID = 1000;
 type Event = readonly [kind: 'start' | 'progress' | 'stop', recordingId: number, position: number];
 
 /** Keeps every event that it is polled for. */
-async function subscribe(stage: ArchiveFixture): Promise<{ readonly events: Event[]; poll(): number }> {
-  const subscription = await stage.settle(stage.connect().addSubscription(EVENTS_CHANNEL, EVENTS_STREAM_ID));
+async function subscribe(fixture: ArchiveFixture): Promise<{ readonly events: Event[]; poll(): number }> {
+  const subscription = await fixture.settle(fixture.connect().addSubscription(EVENTS_CHANNEL, EVENTS_STREAM_ID));
   const events: Event[] = [];
   const adapter = new RecordingEventsAdapter(
     {
@@ -23,7 +23,7 @@ async function subscribe(stage: ArchiveFixture): Promise<{ readonly events: Even
     },
     subscription,
   );
-  await stage.until(() => !subscription.hasNoImages);
+  await fixture.until(() => !subscription.hasNoImages);
   return { events, poll: () => adapter.poll() };
 }
 
@@ -31,11 +31,11 @@ describe('recording events', () => {
   const options = { recordingEventsEnabled: true, recordingEventsChannel: EVENTS_CHANNEL };
 
   it('notify subscribers of each recording from start to stop', async () => {
-    const stage = await ArchiveFixture.open(options);
-    const client = await RawArchiveClient.connect(stage);
-    const subscriber = await subscribe(stage);
-    const { recordingId, stopPosition } = await recordStream(stage, client);
-    await stage.until(() => subscriber.poll() === 0);
+    const fixture = await ArchiveFixture.open(options);
+    const client = await RawArchiveClient.connect(fixture);
+    const subscriber = await subscribe(fixture);
+    const { recordingId, stopPosition } = await recordStream(fixture, client);
+    await fixture.until(() => subscriber.poll() === 0);
     const { events } = subscriber;
     expect(events.at(0)).toEqual(['start', recordingId, 0]);
     expect(events.at(-1)).toEqual(['stop', recordingId, stopPosition]);
@@ -46,9 +46,9 @@ describe('recording events', () => {
   });
 
   it('keep starts and stops for a subscriber that is slow, and block no recording', async () => {
-    const stage = await ArchiveFixture.open(options);
-    const client = await RawArchiveClient.connect(stage);
-    const subscriber = await subscribe(stage);
+    const fixture = await ArchiveFixture.open(options);
+    const client = await RawArchiveClient.connect(fixture);
+    const subscriber = await subscribe(fixture);
     // The events of a few recordings fill the log.
     const channel = `${RECORDED_CHANNEL}|alias=${'x'.repeat(2000)}`;
     const RECORDINGS = 40;
@@ -58,13 +58,13 @@ describe('recording events', () => {
       channel,
     });
     for (let index = 0; index < RECORDINGS; index++) {
-      const publication = await stage.settle(client.aeron.addExclusivePublication(channel, STREAM_ID));
-      await publish(stage, publication, messagesFrom(index, 1));
+      const publication = await fixture.settle(client.aeron.addExclusivePublication(channel, STREAM_ID));
+      await publish(fixture, publication, messagesFrom(index, 1));
       publication.close();
       client.poll();
     }
     while (subscriber.events.filter(([kind]) => kind === 'stop').length < RECORDINGS) {
-      await stage.until(() => subscriber.poll() > 0);
+      await fixture.until(() => subscriber.poll() > 0);
     }
     const ids = Array.from({ length: RECORDINGS }, (_, recordingId) => recordingId);
     const idsOf = (wanted: Event[0]): number[] =>

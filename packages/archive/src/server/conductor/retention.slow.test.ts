@@ -17,48 +17,48 @@ const ALL = ['0-0.rec', '0-262144.rec', '0-524288.rec', '0-786432.rec'];
 
 async function open(options: ArchiveOptions) {
   const notices: string[] = [];
-  const stage = await ArchiveFixture.open({
+  const fixture = await ArchiveFixture.open({
     segmentFileLength: SEGMENT_LENGTH,
     retentionIntervalNs: '1s',
     logger: testLogger((_, { code, message }) => code.startsWith('RETENTION') && notices.push(message)),
     ...options,
   });
-  const client = await RawArchiveClient.connect(stage);
-  const { files } = stage.platform();
+  const client = await RawArchiveClient.connect(fixture);
+  const { files } = fixture.platform();
   const segmentNames = (): string[] => files.list(ARCHIVE_DIRECTORY).filter((name) => name.endsWith('.rec'));
-  return { stage, client, notices, segmentNames };
+  return { fixture, client, notices, segmentNames };
 }
 
 describe('an archive with limits', () => {
   it('deletes the oldest segments, and what remains can be replayed', async () => {
-    const { stage, client, notices, segmentNames } = await open({ retentionMaxBytes: 2 * SEGMENT_LENGTH });
-    const { recordingId } = await recordStream(stage, client, { messageCount: MESSAGES });
-    await stage.until(() => segmentNames().length === 2);
+    const { fixture, client, notices, segmentNames } = await open({ retentionMaxBytes: 2 * SEGMENT_LENGTH });
+    const { recordingId } = await recordStream(fixture, client, { messageCount: MESSAGES });
+    await fixture.until(() => segmentNames().length === 2);
     expect(segmentNames()).toEqual(ALL.slice(2));
     const start = await client.requestOk('StartPositionRequest', { recordingId });
     expect(start).toBe(2 * SEGMENT_LENGTH);
-    const messages = await replayMessages(stage, client, recordingId, start);
+    const messages = await replayMessages(fixture, client, recordingId, start);
     expect(messages.slice(1)).toEqual(messagesFrom(MESSAGES - messages.length + 1, messages.length - 1));
     expect(notices).toEqual([expect.stringMatching(/^retention deleted: recordingId=0 part=before position 524288 /)]);
-    await stage.throughout(3 * INTERVAL_MS, () => {
+    await fixture.throughout(3 * INTERVAL_MS, () => {
       expect(segmentNames()).toHaveLength(2);
-      expect(stage.errors).toEqual([]);
+      expect(fixture.errors).toEqual([]);
     });
   });
 
   it('deletes whole recordings by number, and only those of the given streams', async () => {
-    const { stage, client, segmentNames } = await open({ retentionMaxCount: 1, retentionStreamIds: ['7'] });
+    const { fixture, client, segmentNames } = await open({ retentionMaxCount: 1, retentionStreamIds: ['7'] });
     for (const streamId of [6, 7, 7, 6]) {
-      await recordStream(stage, client, { messageCount: 1, streamId });
+      await recordStream(fixture, client, { messageCount: 1, streamId });
     }
-    await stage.until(() => segmentNames().length < 4);
-    await stage.throughout(3 * INTERVAL_MS, () => expect(segmentNames()).toEqual(['0-0.rec', '2-0.rec', '3-0.rec']));
+    await fixture.until(() => segmentNames().length < 4);
+    await fixture.throughout(3 * INTERVAL_MS, () => expect(segmentNames()).toEqual(['0-0.rec', '2-0.rec', '3-0.rec']));
   });
 
   it('keeps what is being replayed until that has ended', async () => {
-    const { stage, client, notices, segmentNames } = await open({ retentionMaxAgeNs: '1ms' });
-    const { recordingId } = await recordStream(stage, client, { messageCount: MESSAGES });
-    const subscription = await stage.settle(client.aeron.addSubscription('aeron:ipc', 2000));
+    const { fixture, client, notices, segmentNames } = await open({ retentionMaxAgeNs: '1ms' });
+    const { recordingId } = await recordStream(fixture, client, { messageCount: MESSAGES });
+    const subscription = await fixture.settle(client.aeron.addSubscription('aeron:ipc', 2000));
     const replaySessionId = await client.requestOk('ReplayRequest', {
       recordingId,
       position: -1,
@@ -67,88 +67,88 @@ describe('an archive with limits', () => {
       replayToken: -1n,
       replayChannel: 'aeron:ipc',
     });
-    await stage.until(() => notices.length > 0);
+    await fixture.until(() => notices.length > 0);
     expect(notices[0]).toMatch(/^retention failed to delete, will retry: recordingId=0 part=all .*active replay/);
     expect(segmentNames()).toEqual(ALL);
     await client.requestOk('StopReplayRequest', { replaySessionId });
     subscription.close();
-    await stage.until(() => segmentNames().length === 0);
+    await fixture.until(() => segmentNames().length === 0);
   });
 
   it.each([
     ['ahead', YEAR_MS],
     ['behind', -YEAR_MS],
   ])('keeps data for its retention period, although the clock is a year %s for a while', async (_, stepMs) => {
-    const { stage, client, segmentNames } = await open({ retentionMaxAgeNs: '10s' });
-    const { host } = stage.platform().process;
-    await recordStream(stage, client, { messageCount: 1, streamId: 6 });
+    const { fixture, client, segmentNames } = await open({ retentionMaxAgeNs: '10s' });
+    const { host } = fixture.platform().process;
+    await recordStream(fixture, client, { messageCount: 1, streamId: 6 });
     host.setClockBy(stepMs);
-    await recordStream(stage, client, { messageCount: 1, streamId: 7 });
-    await stage.advance(3 * INTERVAL_MS);
+    await recordStream(fixture, client, { messageCount: 1, streamId: 7 });
+    await fixture.advance(3 * INTERVAL_MS);
     host.setClockBy(-stepMs);
-    await stage.throughout(3 * INTERVAL_MS, () => expect(segmentNames()).toEqual(['0-0.rec', '1-0.rec']));
-    await stage.until(() => segmentNames().length === 0, 7 * INTERVAL_MS);
+    await fixture.throughout(3 * INTERVAL_MS, () => expect(segmentNames()).toEqual(['0-0.rec', '1-0.rec']));
+    await fixture.until(() => segmentNames().length === 0, 7 * INTERVAL_MS);
   });
 
   it.each(['is corrected while the archive runs', 'is corrected at the next start', 'was right'])(
     'deletes nothing by age in the hour after a start a year later, if the clock %s',
     async (outcome) => {
-      const { stage, client, notices, segmentNames } = await open({ retentionMaxAgeNs: '7d' });
+      const { fixture, client, notices, segmentNames } = await open({ retentionMaxAgeNs: '7d' });
       const restart = async (stepMs: number): Promise<void> => {
-        await stage.stopArchive();
-        stage.host.setClockBy(stepMs);
-        await stage.advance(3 * INTERVAL_MS, 10); // for the heartbeat of the driver
-        await stage.startArchive();
+        await fixture.stopArchive();
+        fixture.host.setClockBy(stepMs);
+        await fixture.advance(3 * INTERVAL_MS, 10); // for the heartbeat of the driver
+        await fixture.startArchive();
       };
-      await recordStream(stage, client, { messageCount: 1, streamId: 6 });
-      await stage.advance(2 * INTERVAL_MS, 10); // A start would write unsynced data again, and so make it new.
+      await recordStream(fixture, client, { messageCount: 1, streamId: 6 });
+      await fixture.advance(2 * INTERVAL_MS, 10); // A start would write unsynced data again, and so make it new.
       await restart(YEAR_MS);
-      await recordStream(stage, await RawArchiveClient.connect(stage), { messageCount: 1, streamId: 7 });
-      await stage.advance(2 * INTERVAL_MS, 10);
+      await recordStream(fixture, await RawArchiveClient.connect(fixture), { messageCount: 1, streamId: 7 });
+      await fixture.advance(2 * INTERVAL_MS, 10);
       expect(notices).toEqual([
         expect.stringMatching(/age-based retention is suspended for one hour .* gapMs=315360\d{5}\./),
       ]);
       await restart(outcome.includes('next start') ? -YEAR_MS : 0);
-      await stage.advance(2 * INTERVAL_MS, 10);
-      stage.host.setClockBy(outcome.includes('runs') ? -YEAR_MS : 0);
-      await stage.throughout(3500 * INTERVAL_MS, () => expect(segmentNames()).toHaveLength(2), INTERVAL_MS);
-      await stage.advance(200 * INTERVAL_MS, INTERVAL_MS);
+      await fixture.advance(2 * INTERVAL_MS, 10);
+      fixture.host.setClockBy(outcome.includes('runs') ? -YEAR_MS : 0);
+      await fixture.throughout(3500 * INTERVAL_MS, () => expect(segmentNames()).toHaveLength(2), INTERVAL_MS);
+      await fixture.advance(200 * INTERVAL_MS, INTERVAL_MS);
       expect(segmentNames()).toEqual(outcome === 'was right' ? ['1-0.rec'] : ['0-0.rec', '1-0.rec']);
     },
   );
 
   it('keeps what it has recorded during one start with a clock that is a year behind', async () => {
-    const { stage, client, segmentNames } = await open({ retentionMaxAgeNs: '7d' });
+    const { fixture, client, segmentNames } = await open({ retentionMaxAgeNs: '7d' });
     const restart = async (stepMs: number): Promise<void> => {
-      await stage.advance(2 * INTERVAL_MS, 10); // A start would write unsynced data again, and so make it new.
-      await stage.stopArchive();
-      stage.host.setClockBy(stepMs);
-      await stage.advance(3 * INTERVAL_MS, 10); // for the heartbeat of the driver
-      await stage.startArchive();
+      await fixture.advance(2 * INTERVAL_MS, 10); // A start would write unsynced data again, and so make it new.
+      await fixture.stopArchive();
+      fixture.host.setClockBy(stepMs);
+      await fixture.advance(3 * INTERVAL_MS, 10); // for the heartbeat of the driver
+      await fixture.startArchive();
     };
-    await recordStream(stage, client, { messageCount: 1, streamId: 6 });
+    await recordStream(fixture, client, { messageCount: 1, streamId: 6 });
     await restart(-YEAR_MS);
-    await recordStream(stage, await RawArchiveClient.connect(stage), { messageCount: 1, streamId: 7 });
+    await recordStream(fixture, await RawArchiveClient.connect(fixture), { messageCount: 1, streamId: 7 });
     await restart(YEAR_MS);
-    await stage.advance(3700 * INTERVAL_MS, INTERVAL_MS);
+    await fixture.advance(3700 * INTERVAL_MS, INTERVAL_MS);
     expect(segmentNames()).toEqual(['0-0.rec', '1-0.rec']);
   });
 
   it.each([YEAR_MS, -YEAR_MS])('keeps the newest recording by number after a step of %i ms', async (stepMs) => {
-    const { stage, client, segmentNames } = await open({ retentionMaxCount: 1 });
+    const { fixture, client, segmentNames } = await open({ retentionMaxCount: 1 });
     for (const [recordingId, eachMs] of [0, stepMs, -stepMs].entries()) {
-      stage.host.setClockBy(eachMs);
-      await recordStream(stage, client, { messageCount: 1, streamId: 6 + recordingId });
-      await stage.advance(3 * INTERVAL_MS, 10);
+      fixture.host.setClockBy(eachMs);
+      await recordStream(fixture, client, { messageCount: 1, streamId: 6 + recordingId });
+      await fixture.advance(3 * INTERVAL_MS, 10);
       expect(segmentNames()).toEqual([`${recordingId}-0.rec`]);
     }
   });
 
   it('only reports what it would delete in a dry run', async () => {
-    const { stage, client, notices, segmentNames } = await open({ retentionMaxAgeNs: '1ms', retentionDryRun: true });
-    await recordStream(stage, client, { messageCount: MESSAGES });
-    await stage.until(() => notices.length > 0);
-    await stage.throughout(3 * INTERVAL_MS, () => {
+    const { fixture, client, notices, segmentNames } = await open({ retentionMaxAgeNs: '1ms', retentionDryRun: true });
+    await recordStream(fixture, client, { messageCount: MESSAGES });
+    await fixture.until(() => notices.length > 0);
+    await fixture.throughout(3 * INTERVAL_MS, () => {
       expect(notices).toEqual([expect.stringMatching(/^retention would delete: recordingId=0 part=all bytes=\d+$/)]);
       expect(segmentNames()).toEqual(ALL);
     });
@@ -157,38 +157,38 @@ describe('an archive with limits', () => {
 
 describe('applyRetention', () => {
   async function connect(options: ArchiveOptions = {}) {
-    const { stage, client, segmentNames } = await open(options);
-    const { stopPosition } = await recordStream(stage, client, { messageCount: 1, streamId: 6 });
-    const archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
-    return { stage, client, segmentNames, archive, stopPosition };
+    const { fixture, client, segmentNames } = await open(options);
+    const { stopPosition } = await recordStream(fixture, client, { messageCount: 1, streamId: 6 });
+    const archive = await fixture.settle(ArchiveClient.connect({ aeron: fixture.connect() }));
+    return { fixture, client, segmentNames, archive, stopPosition };
   }
 
   it('lists in a dry run what it then deletes', async () => {
-    const { stage, client, segmentNames, archive, stopPosition } = await connect();
-    await recordStream(stage, client, { messageCount: MESSAGES / 2, streamId: 7 });
+    const { fixture, client, segmentNames, archive, stopPosition } = await connect();
+    await recordStream(fixture, client, { messageCount: MESSAGES / 2, streamId: 7 });
     const limits = { maxBytes: SEGMENT_LENGTH, streamId: 7 };
     const part = { recordingId: 1, newStartPosition: SEGMENT_LENGTH, deletedBytes: SEGMENT_LENGTH };
     const dryRuns = [limits, { maxCount: 1 }].map((each) => archive.applyRetention({ ...each, dryRun: true }));
-    expect(await stage.settle(Promise.all(dryRuns))).toEqual([
+    expect(await fixture.settle(Promise.all(dryRuns))).toEqual([
       [{ ...part, isDeleted: false }],
       [{ recordingId: 0, newStartPosition: undefined, deletedBytes: stopPosition, isDeleted: false }],
     ]);
-    expect(await stage.settle(archive.applyRetention(limits))).toEqual([{ ...part, isDeleted: true }]);
-    await stage.until(() => segmentNames().length === 2);
+    expect(await fixture.settle(archive.applyRetention(limits))).toEqual([{ ...part, isDeleted: true }]);
+    await fixture.until(() => segmentNames().length === 2);
     expect(segmentNames()).toEqual(['0-0.rec', `1-${SEGMENT_LENGTH}.rec`]);
-    expect(await stage.settle(archive.applyRetention(limits))).toEqual([]);
-    expect(stage.errors).toEqual([]);
+    expect(await fixture.settle(archive.applyRetention(limits))).toEqual([]);
+    expect(fixture.errors).toEqual([]);
   });
 
   it('rejects suspicious options, and a client that may not purge', async () => {
     const { templateId } = ARCHIVE_SCHEMA.messages.PurgeRecordingRequest;
-    const { stage, archive, segmentNames } = await connect({
+    const { fixture, archive, segmentNames } = await connect({
       authorisationService: { isAuthorised: (_protocolId, actionId) => actionId !== templateId },
     });
     for (const options of [{}, { maxBytes: Number.NaN }, { maxCount: -1 }, { maxCount: 0, dryrun: true }]) {
       await expect(archive.applyRetention(options)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
     }
-    await expect(stage.settle(archive.applyRetention({ maxCount: 0 }))).rejects.toMatchObject({
+    await expect(fixture.settle(archive.applyRetention({ maxCount: 0 }))).rejects.toMatchObject({
       errorCode: 'UNAUTHORISED_ACTION',
     });
     expect(segmentNames()).toEqual(['0-0.rec']);

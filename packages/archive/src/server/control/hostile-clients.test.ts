@@ -14,31 +14,31 @@ describe('an archive', () => {
     ['senseless', randomRequest],
     ['corrupt', corruptRequest],
   ])('survives %s requests of every kind, and serves others meanwhile', async (_name, createRequest) => {
-    const stage = await ArchiveFixture.open({ maxConcurrentRecordings: 100_000, maxConcurrentReplays: 100 });
-    const honest = await RawArchiveClient.connect(stage);
-    let hostile = await RawArchiveClient.connect(stage);
+    const fixture = await ArchiveFixture.open({ maxConcurrentRecordings: 100_000, maxConcurrentReplays: 100 });
+    const honest = await RawArchiveClient.connect(fixture);
+    let hostile = await RawArchiveClient.connect(fixture);
     const random = new SeededRandom(1);
     for (let count = 1; count <= REQUESTS; count++) {
       hostile.sendBytes(createRequest(random, hostile.controlSessionId));
-      await stage.tick();
+      await fixture.tick();
       hostile.poll();
       if (count % 100 === 0) {
-        expect(BigInt(await honest.requestOk('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
-        hostile = await RawArchiveClient.connect(stage); // the old session may have been closed
+        expect(BigInt(await honest.requestOk('ArchiveIdRequest'))).toBe(fixture.archive.archiveId);
+        hostile = await RawArchiveClient.connect(fixture); // the old session may have been closed
       }
     }
-    expect(stage.errors.filter((error) => !isAeronError(error))).toEqual([]);
-    const { recordingId } = await recordStream(stage, honest, { streamId: 777 });
-    expect(await replayMessages(stage, honest, recordingId)).toEqual(messagesFrom(0, 100));
+    expect(fixture.errors.filter((error) => !isAeronError(error))).toEqual([]);
+    const { recordingId } = await recordStream(fixture, honest, { streamId: 777 });
+    expect(await replayMessages(fixture, honest, recordingId)).toEqual(messagesFrom(0, 100));
   });
 
   it('evicts clients that connect and leave, one after the other', async () => {
-    const stage = await ArchiveFixture.open();
-    const honest = await RawArchiveClient.connect(stage);
+    const fixture = await ArchiveFixture.open();
+    const honest = await RawArchiveClient.connect(fixture);
     for (let count = 0; count < CLIENTS; count++) {
-      const client = await RawArchiveClient.open(stage);
+      const client = await RawArchiveClient.open(fixture);
       client.offerConnect();
-      await stage.tick();
+      await fixture.tick();
       void client.aeron.close();
     }
     const countSessions = (): number => {
@@ -48,7 +48,7 @@ describe('an archive', () => {
       });
       return count;
     };
-    await stage.until(() => countSessions() === 1);
-    expect(BigInt(await honest.requestOk('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+    await fixture.until(() => countSessions() === 1);
+    expect(BigInt(await honest.requestOk('ArchiveIdRequest'))).toBe(fixture.archive.archiveId);
   });
 });

@@ -14,15 +14,15 @@ const rejection = (text: string) => ({ code: ControlResponseCode.ERROR, errorMes
 
 /** An archive, and two other hosts. Each is an identity. */
 async function openFixture(options: Parameters<typeof ArchiveFixture.open>[0]) {
-  const stage = await ArchiveFixture.open({ controlChannel: 'aeron:udp?endpoint=archive-host:8010', ...options });
-  const local = await RawArchiveClient.connect(stage);
+  const fixture = await ArchiveFixture.open({ controlChannel: 'aeron:udp?endpoint=archive-host:8010', ...options });
+  const local = await RawArchiveClient.connect(fixture);
   const routeFrom = async (host: string) => {
-    const place = { aeronDirectoryName: AERON_DIRECTORY, platform: stage.world.platform(host) };
-    stage.invoke(
+    const place = { aeronDirectoryName: AERON_DIRECTORY, platform: fixture.world.platform(host) };
+    fixture.invoke(
       (
         await MediaDriver.launch({
           ...place,
-          platform: wokenPlatform(stage.world.platform(host)),
+          platform: wokenPlatform(fixture.world.platform(host)),
           threadingMode: 'INVOKER',
           environment: {},
         })
@@ -30,7 +30,7 @@ async function openFixture(options: Parameters<typeof ArchiveFixture.open>[0]) {
     );
     return {
       aeron: Aeron.connectNow(place),
-      requestChannel: `aeron:udp?endpoint=${stage.host.name}:8010|term-length=64k`,
+      requestChannel: `aeron:udp?endpoint=${fixture.host.name}:8010|term-length=64k`,
       responseChannel: `aeron:udp?endpoint=${host}:8020|term-length=64k`,
     };
   };
@@ -43,27 +43,27 @@ async function openFixture(options: Parameters<typeof ArchiveFixture.open>[0]) {
     return count;
   };
   const [greedyRoute, otherRoute] = [await routeFrom('greedy'), await routeFrom('other')];
-  const greedy = await RawArchiveClient.connect(stage, { route: greedyRoute });
-  return { stage, local, greedy, greedyRoute, otherRoute, rejectionCount };
+  const greedy = await RawArchiveClient.connect(fixture, { route: greedyRoute });
+  return { fixture, local, greedy, greedyRoute, otherRoute, rejectionCount };
 }
 
 describe('a peer at its limit is rejected, and another one is served', () => {
   it('for control sessions, until it closes one', async () => {
-    const { stage, greedy, greedyRoute, otherRoute, rejectionCount } = await openFixture({ peerMaxSessions: 1 });
-    const second = await RawArchiveClient.open(stage, undefined, greedyRoute);
+    const { fixture, greedy, greedyRoute, otherRoute, rejectionCount } = await openFixture({ peerMaxSessions: 1 });
+    const second = await RawArchiveClient.open(fixture, undefined, greedyRoute);
     expect(await second.sendConnect()).toMatchObject(rejection('aeron.archive.peer.max.sessions'));
     expect(rejectionCount('CONTROL_SESSIONS')).toBe(1);
-    await RawArchiveClient.connect(stage, { route: otherRoute });
+    await RawArchiveClient.connect(fixture, { route: otherRoute });
     greedy.send('CloseSessionRequest', {});
-    await stage.advance(50);
-    await RawArchiveClient.connect(stage, { route: greedyRoute });
+    await fixture.advance(50);
+    await RawArchiveClient.connect(fixture, { route: greedyRoute });
   });
 
   it('for recordings and replays, until it stops one', async () => {
     const fixture = await openFixture({ peerMaxRecordings: 1, peerMaxReplays: 1 });
-    const { stage, greedy, rejectionCount } = fixture;
-    const other = await RawArchiveClient.connect(stage, { route: fixture.otherRoute });
-    const { recordingId } = await recordStream(stage, fixture.local, { messageCount: 1 });
+    const { fixture: harness, greedy, rejectionCount } = fixture;
+    const other = await RawArchiveClient.connect(harness, { route: fixture.otherRoute });
+    const { recordingId } = await recordStream(harness, fixture.local, { messageCount: 1 });
     const record = (client: RawArchiveClient, streamId: number) =>
       client.request('StartRecordingRequest2', {
         streamId,
@@ -88,10 +88,10 @@ describe('a peer at its limit is rejected, and another one is served', () => {
   });
 
   it('for replay tokens and warnings, until their period ends', async () => {
-    const { stage, greedy, otherRoute, rejectionCount } = await openFixture({});
-    const other = await RawArchiveClient.connect(stage, { route: otherRoute });
+    const { fixture, greedy, otherRoute, rejectionCount } = await openFixture({});
+    const other = await RawArchiveClient.connect(fixture, { route: otherRoute });
     let sentCount = 0;
-    await stage.until(() => {
+    await fixture.until(() => {
       while (sentCount < 1000 && greedy.trySend('ReplayTokenRequest', {})) {
         sentCount++;
       }
@@ -100,16 +100,16 @@ describe('a peer at its limit is rejected, and another one is served', () => {
     });
     expect(await greedy.request('ReplayTokenRequest', {})).toMatchObject(rejection('too many replay tokens'));
     expect(await other.request('ReplayTokenRequest', {})).toMatchObject(OK);
-    await stage.advance(1000, 50); // the tokens expire
+    await fixture.advance(1000, 50); // the tokens expire
     expect(await greedy.request('ReplayTokenRequest', {})).toMatchObject(OK);
 
-    const errorCount = stage.errors.length;
+    const errorCount = fixture.errors.length;
     for (const client of [...Array<RawArchiveClient>(30).fill(greedy), other]) {
-      await stage.until(() => client.trySend('KeepAliveRequest', { controlSessionId: -5 }));
+      await fixture.until(() => client.trySend('KeepAliveRequest', { controlSessionId: -5 }));
     }
-    await stage.until(() => stage.errors.length - errorCount >= 21 && rejectionCount('ARCHIVE_WARNINGS') >= 10);
-    await stage.throughout(50, () =>
-      expect([stage.errors.length - errorCount, rejectionCount('ARCHIVE_WARNINGS')]).toEqual([21, 10]),
+    await fixture.until(() => fixture.errors.length - errorCount >= 21 && rejectionCount('ARCHIVE_WARNINGS') >= 10);
+    await fixture.throughout(50, () =>
+      expect([fixture.errors.length - errorCount, rejectionCount('ARCHIVE_WARNINGS')]).toEqual([21, 10]),
     );
   });
 });

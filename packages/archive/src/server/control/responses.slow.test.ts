@@ -11,13 +11,13 @@ const STREAM = { streamId: 1000, channel: RECORDED_CHANNEL };
 const REPLAY = { position: -1, length: -1, replayStreamId: 2000, replayToken: -1n, replayChannel: 'aeron:ipc' };
 
 async function recording(options: ArchiveOptions = {}) {
-  const stage = await ArchiveFixture.open(options);
-  const client = await RawArchiveClient.connect(stage);
-  const publication = await stage.settle(client.aeron.addExclusivePublication(STREAM.channel, STREAM.streamId));
+  const fixture = await ArchiveFixture.open(options);
+  const client = await RawArchiveClient.connect(fixture);
+  const publication = await fixture.settle(client.aeron.addExclusivePublication(STREAM.channel, STREAM.streamId));
   const startId = client.send('StartRecordingRequest', STREAM);
   await client.responseTo(startId);
   await client.messageFor('RecordingSignalEvent', startId);
-  return { stage, client, publication, startId };
+  return { fixture, client, publication, startId };
 }
 
 it('a recording has stopped for the next request, and its signal follows the response', async () => {
@@ -39,8 +39,8 @@ it('a subscription counts towards the limit only until its first recording has e
 });
 
 it('stopping one recording leaves the others of its subscription active, and blocks no new publisher', async () => {
-  const { stage, client, startId } = await recording();
-  const addPublisher = () => stage.settle(client.aeron.addExclusivePublication(STREAM.channel, STREAM.streamId));
+  const { fixture, client, startId } = await recording();
+  const addPublisher = () => fixture.settle(client.aeron.addExclusivePublication(STREAM.channel, STREAM.streamId));
   const nextSignal = () => client.messageFor('RecordingSignalEvent', startId);
   await addPublisher();
   await nextSignal();
@@ -51,23 +51,23 @@ it('stopping one recording leaves the others of its subscription active, and blo
 });
 
 it('a stop request is served although its client has closed the response channel', async () => {
-  const { stage, client } = await recording();
+  const { fixture, client } = await recording();
   client.closeResponses();
-  await stage.advance(3000, 100);
+  await fixture.advance(3000, 100);
   client.send('StopRecordingRequest', STREAM);
-  const other = await RawArchiveClient.connect(stage);
+  const other = await RawArchiveClient.connect(fixture);
   expect(await other.requestOk('StopPositionRequest', { recordingId: 0 })).toBe(0);
-  expect(stage.errors).toEqual([]);
+  expect(fixture.errors).toEqual([]);
 });
 
 it('truncating to the start deletes detached segments, too', async () => {
-  const stage = await ArchiveFixture.open({ segmentFileLength: '64k' });
-  const client = await RawArchiveClient.connect(stage);
-  await recordStream(stage, client, { messageCount: 200 });
+  const fixture = await ArchiveFixture.open({ segmentFileLength: '64k' });
+  const client = await RawArchiveClient.connect(fixture);
+  await recordStream(fixture, client, { messageCount: 200 });
   await client.requestOk('DetachSegmentsRequest', { newStartPosition: 65_536 });
   await client.messageFor('RecordingSignalEvent', client.send('TruncateRecordingRequest', { position: 65_536 }));
   expect(
-    stage
+    fixture
       .platform()
       .files.list(ARCHIVE_DIRECTORY)
       .filter((name) => name.endsWith('.rec')),
@@ -75,11 +75,11 @@ it('truncating to the start deletes detached segments, too', async () => {
 });
 
 it('a source channel may have the session id of another client', async () => {
-  const stage = await ArchiveFixture.open();
-  const client = await RawArchiveClient.connect(stage);
-  await recordStream(stage, client, { messageCount: 1 });
+  const fixture = await ArchiveFixture.open();
+  const client = await RawArchiveClient.connect(fixture);
+  await recordStream(fixture, client, { messageCount: 1 });
   const srcControlChannel = 'aeron:ipc?term-length=64k|session-id=4711';
-  await stage.settle(client.aeron.addExclusivePublication(srcControlChannel, 10));
+  await fixture.settle(client.aeron.addExclusivePublication(srcControlChannel, 10));
   const id = await client.requestOk('ReplicateRequest', {
     dstRecordingId: -1,
     srcControlStreamId: 10,
@@ -95,8 +95,8 @@ it('a replay with an unknown token is rejected', async () => {
 });
 
 it.each([1, 2, 3])('requests of clients that interrupt each other get exactly one response: seed %i', async (seed) => {
-  const { stage, client } = await recording();
-  const clients = [client, await RawArchiveClient.connect(stage), await RawArchiveClient.connect(stage)];
+  const { fixture, client } = await recording();
+  const clients = [client, await RawArchiveClient.connect(fixture), await RawArchiveClient.connect(fixture)];
   const random = new SeededRandom(seed);
   const pick = <T>(values: readonly T[]): T => values[random.nextInt(values.length)] as T;
   const sent: number[] = [];
@@ -114,7 +114,7 @@ it.each([1, 2, 3])('requests of clients that interrupt each other get exactly on
     sent.push(
       pick(clients).send(name, { ...STREAM, ...REPLAY, position: 0, recordingId: random.nextInt(2 + (i >> 5)) }),
     );
-    await stage.advance(random.nextInt(2));
+    await fixture.advance(random.nextInt(2));
   }
   for (const each of clients) {
     await each.requestOk('StopAllReplaysRequest', { recordingId: -1 });

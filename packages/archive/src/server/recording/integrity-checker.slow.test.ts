@@ -19,25 +19,25 @@ const SYNC_LEVELS: [string, ArchiveOptions][] = [
   ['at sync level 0', { fileSyncLevel: 0 }],
 ];
 
-let stage: ArchiveFixture;
+let fixture: ArchiveFixture;
 let member: ProtectedFixture;
 
 async function open(options: ArchiveOptions = {}, requestsProtection = true): Promise<void> {
-  stage = await ArchiveFixture.open({ catalogCapacity: '4k', ...options });
-  member = new ProtectedFixture(stage, requestsProtection);
+  fixture = await ArchiveFixture.open({ catalogCapacity: '4k', ...options });
+  member = new ProtectedFixture(fixture, requestsProtection);
   await member.connect();
 }
 
 async function record(texts = TEXTS, extendedId?: number) {
   const { publication, recordingId } = await member.record(extendedId);
-  await publish(stage, publication, texts);
-  await stage.settle(member.client.awaitRecorded(recordingId, publication.position));
+  await publish(fixture, publication, texts);
+  await fixture.settle(member.client.awaitRecorded(recordingId, publication.position));
   return publication;
 }
 
 async function truncate(position: number): Promise<void> {
-  await stage.settle(member.client.truncateRecording(0, position));
-  await stage.advance(5);
+  await fixture.settle(member.client.truncateRecording(0, position));
+  await fixture.advance(5);
 }
 
 function flip(name: string, offset: number, mask = 1): void {
@@ -52,7 +52,7 @@ function flip(name: string, offset: number, mask = 1): void {
 
 /** `startArchive` clears what `failNext` has planned. */
 function failNextSegmentCall(wanted: string, code: string): void {
-  const { faults } = stage.host.disk;
+  const { faults } = fixture.host.disk;
   faults.onCall = (operation, path) => {
     if (operation === wanted && path.endsWith('0-0.rec')) {
       faults.onCall = undefined;
@@ -65,15 +65,15 @@ describe('group commit', () => {
   it('acknowledges nothing during a stalled sync, keeps serving, and then covers all with one more sync', async () => {
     await open();
     const publication = await record();
-    stage.host.disk.faults.syncMs = 200;
+    fixture.host.disk.faults.syncMs = 200;
     for (let count = 0; count < 50; count++) {
       publication.offer('more');
-      await stage.tick();
+      await fixture.tick();
     }
-    expect(await stage.settle(member.client.getRecordingPosition(0))).toBe(END);
+    expect(await fixture.settle(member.client.getRecordingPosition(0))).toBe(END);
     // The running sync, and one for all data that arrived during it.
-    await stage.settle(member.client.awaitRecorded(0, publication.position), 2 * 200 + 50);
-    stage.host.disk.faults.syncMs = 1;
+    await fixture.settle(member.client.awaitRecorded(0, publication.position), 2 * 200 + 50);
+    fixture.host.disk.faults.syncMs = 1;
     await member.restart('lost');
     expect(await member.read(0)).toHaveLength(53);
     expect(await member.run(listCorruption)).toEqual([]);
@@ -82,8 +82,8 @@ describe('group commit', () => {
   it('ends a recording at its durable position if a sync fails', async () => {
     await open();
     const publication = await record();
-    stage.host.disk.faults.failNext({ operation: 'sync', pathIncludes: '.rec' }, 'EIO');
-    await expect(stage.settle(member.client.awaitRecorded(0, publication.offer('lost')))).rejects.toThrow(
+    fixture.host.disk.faults.failNext({ operation: 'sync', pathIncludes: '.rec' }, 'EIO');
+    await expect(fixture.settle(member.client.awaitRecorded(0, publication.offer('lost')))).rejects.toThrow(
       `stopPosition=${END}`,
     );
     await record(['other'], 0);
@@ -97,7 +97,7 @@ describe('group commit', () => {
     await record();
     expect(notice.mock.calls).toEqual([[expect.stringContaining('aeron.archive.file.sync.level=0')]]);
     await member.restart('lost');
-    expect(await stage.settle(member.client.getStopPosition(0))).toBe(0);
+    expect(await fixture.settle(member.client.getStopPosition(0))).toBe(0);
     expect(await member.run(listCorruption)).toEqual([]);
   });
 });
@@ -106,7 +106,7 @@ describe('a commit', () => {
   /** @returns the paths that are synced from now on. */
   function watchSyncs(): string[] {
     const paths: string[] = [];
-    stage.host.disk.faults.onCall = (operation, path) => {
+    fixture.host.disk.faults.onCall = (operation, path) => {
       if (operation === 'sync') {
         paths.push(path.slice(path.lastIndexOf('/') + 1));
       }
@@ -117,22 +117,22 @@ describe('a commit', () => {
   it('takes one sync at any length, and one later sync stores the sync marker for many commits', async () => {
     await open();
     const publication = await record();
-    await stage.advance(CONFIRMATION_MS);
+    await fixture.advance(CONFIRMATION_MS);
     const syncs = watchSyncs();
     const texts = ['short', 'x'.repeat(1000), 'x'.repeat(4000), 'short'];
     for (const text of texts) {
-      await stage.settle(member.client.awaitRecorded(0, publication.offer(text)));
+      await fixture.settle(member.client.awaitRecorded(0, publication.offer(text)));
     }
     expect(syncs.splice(0)).toEqual(texts.map(() => '0-0.rec'));
-    await stage.until(() => syncs.length > 0);
-    await stage.throughout(4 * CONFIRMATION_MS, () => expect(syncs).toEqual(['0.commit']));
+    await fixture.until(() => syncs.length > 0);
+    await fixture.throughout(4 * CONFIRMATION_MS, () => expect(syncs).toEqual(['0.commit']));
   });
 
   it('is not acknowledged if its sync fails', async () => {
     await open();
     const publication = await record();
-    stage.host.disk.faults.failNext({ operation: 'sync', pathIncludes: '.rec' }, 'EIO');
-    await expect(stage.settle(member.client.awaitRecorded(0, publication.offer('lost')))).rejects.toThrow();
+    fixture.host.disk.faults.failNext({ operation: 'sync', pathIncludes: '.rec' }, 'EIO');
+    await expect(fixture.settle(member.client.awaitRecorded(0, publication.offer('lost')))).rejects.toThrow();
     await member.restart('lost');
     expect([await member.run(listCorruption), await member.read(0)]).toEqual([[], TEXTS]);
   });
@@ -140,10 +140,10 @@ describe('a commit', () => {
   it.each(['is lost in a power cut', 'fails to sync'])('stays if its sync marker %s', async (fate) => {
     await open();
     const publication = await record();
-    await stage.settle(member.client.awaitRecorded(0, publication.offer('last')));
+    await fixture.settle(member.client.awaitRecorded(0, publication.offer('last')));
     if (fate === 'fails to sync') {
-      stage.host.disk.faults.failNext({ operation: 'sync', pathIncludes: '.commit' }, 'EIO');
-      await stage.advance(CONFIRMATION_MS);
+      fixture.host.disk.faults.failNext({ operation: 'sync', pathIncludes: '.commit' }, 'EIO');
+      await fixture.advance(CONFIRMATION_MS);
     }
     await member.restart('lost');
     expect([await member.run(listCorruption), await member.read(0)]).toEqual([[], [...TEXTS, 'last']]);
@@ -157,8 +157,8 @@ describe('a commit', () => {
     await open({ segmentFileLength: '64k' });
     const publication = await record();
     const older = member.copyFiles().get('0-0.rec');
-    await stage.settle(member.client.awaitRecorded(0, publication.offer('last')));
-    await stage.advance(restMs);
+    await fixture.settle(member.client.awaitRecorded(0, publication.offer('last')));
+    await fixture.advance(restMs);
     await member.restart(end, () => {
       member.replaceFile('0-0.rec', older);
       if (isZeroed) {
@@ -178,10 +178,10 @@ describe('a commit', () => {
   it('whose archive is killed during its sync is synced by the next start', async () => {
     await open();
     const publication = await record();
-    stage.host.disk.faults.syncMs = 200;
+    fixture.host.disk.faults.syncMs = 200;
     publication.offer('last');
-    await stage.advance(20);
-    stage.host.disk.faults.syncMs = 1;
+    await fixture.advance(20);
+    fixture.host.disk.faults.syncMs = 1;
     await member.restart('kill');
     await member.restart('lost');
     expect([await member.run(listCorruption), await member.read(0)]).toEqual([[], [...TEXTS, 'last']]);
@@ -190,7 +190,7 @@ describe('a commit', () => {
 
 describe('a lack of file descriptors', () => {
   function rejectToOpen(ending: string): void {
-    stage.host.disk.faults.onCall = (operation, path) => {
+    fixture.host.disk.faults.onCall = (operation, path) => {
       if (['open', 'create'].includes(operation) && path.endsWith(ending)) {
         throw Object.assign(new Error(`EMFILE: ${path}`), { code: 'EMFILE' });
       }
@@ -201,12 +201,12 @@ describe('a lack of file descriptors', () => {
     const errorHandler = jest.fn();
     await open({ errorHandler });
     await record();
-    await stage.advance(CONFIRMATION_MS);
+    await fixture.advance(CONFIRMATION_MS);
     rejectToOpen('0.commit');
-    await stage.settle(member.client.tryStopRecordingByIdentity(0));
-    await stage.advance(20);
-    stage.host.disk.faults.onCall = undefined;
-    await stage.advance(11_000, 50); // longer than the interval of the scrub
+    await fixture.settle(member.client.tryStopRecordingByIdentity(0));
+    await fixture.advance(20);
+    fixture.host.disk.faults.onCall = undefined;
+    await fixture.advance(11_000, 50); // longer than the interval of the scrub
     expect(errorHandler.mock.calls.join()).not.toContain('corrupt');
   });
 
@@ -214,8 +214,8 @@ describe('a lack of file descriptors', () => {
     await open();
     await record();
     await expect(member.restart('kill', () => rejectToOpen('0-0.rec'))).rejects.toThrow('EMFILE');
-    stage.host.disk.faults.onCall = undefined;
-    await stage.startArchive();
+    fixture.host.disk.faults.onCall = undefined;
+    await fixture.startArchive();
     await member.connect();
     expect([await member.run(listCorruption), await member.read(0)]).toEqual([[], TEXTS]);
   });
@@ -225,11 +225,11 @@ describe('awaitDurable of a recording without protection', () => {
   it.each(['restart', 'extension'])('keeps its guarantee after a failed sync and the next %s', async (next) => {
     await open({}, false);
     await record();
-    stage.host.disk.faults.failedSyncDropsData = true;
-    stage.host.disk.faults.failNext({ operation: 'sync', pathIncludes: '.rec' }, 'EIO');
-    await expect(stage.settle(member.client.awaitDurable(0, END))).rejects.toThrow('disk sync failed');
+    fixture.host.disk.faults.failedSyncDropsData = true;
+    fixture.host.disk.faults.failNext({ operation: 'sync', pathIncludes: '.rec' }, 'EIO');
+    await expect(fixture.settle(member.client.awaitDurable(0, END))).rejects.toThrow('disk sync failed');
     await (next === 'restart' ? member.restart('kill') : member.record(0));
-    await stage.settle(member.client.awaitDurable(0, END), 100);
+    await fixture.settle(member.client.awaitDurable(0, END), 100);
     await member.restart('lost');
     expect(await member.read(0)).toEqual(TEXTS);
   });
@@ -241,15 +241,17 @@ describe('awaitDurable of a recording without protection', () => {
     await member.restart('kill');
     await truncate(FRAME_LENGTH); // as a power failure may
     await record(['other', 'data'], 0);
-    await stage.until(
+    await fixture.until(
       () => first.session?.state === 'CONNECTED' && first.archiveId === member.client.archiveId,
       60_000,
     );
-    await expect(stage.settle(first.awaitDurable(0, END))).rejects.toThrow('may hold data from that other publication');
-    await expect(stage.settle(member.client.awaitDurable(0, END, { publication }))).rejects.toThrow(
+    await expect(fixture.settle(first.awaitDurable(0, END))).rejects.toThrow(
       'may hold data from that other publication',
     );
-    expect(await stage.settle(member.client.awaitDurable(0, END))).toBe(END);
+    await expect(fixture.settle(member.client.awaitDurable(0, END, { publication }))).rejects.toThrow(
+      'may hold data from that other publication',
+    );
+    expect(await fixture.settle(member.client.awaitDurable(0, END))).toBe(END);
   });
 
   it('does not acknowledge a position that another client has truncated and filled again during the wait', async () => {
@@ -269,16 +271,16 @@ describe('awaitDurable of a recording without protection', () => {
       await ('isDurable' in rest[0] && rest[0].isDurable && ++requestCount === 2 && refilled);
       return request(name, ...rest);
     });
-    stage.host.disk.faults.syncMs = 1500; // longer than the archive holds a response
+    fixture.host.disk.faults.syncMs = 1500; // longer than the archive holds a response
     const outcome = unknownPeer.awaitDurable(0, END).catch((error) => error.message);
-    await stage.until(() => requestCount === 2);
-    stage.host.disk.faults.syncMs = 0;
-    await stage.settle(member.client.tryStopRecordingByIdentity(0));
-    await stage.advance(1000);
+    await fixture.until(() => requestCount === 2);
+    fixture.host.disk.faults.syncMs = 0;
+    await fixture.settle(member.client.tryStopRecordingByIdentity(0));
+    await fixture.advance(1000);
     await truncate(FRAME_LENGTH);
     await record(['other', 'data'], 0);
     resume();
-    expect(await stage.settle(outcome)).toMatch('may hold other data than was published there');
+    expect(await fixture.settle(outcome)).toMatch('may hold other data than was published there');
   });
 
   it('does not acknowledge a position of a closed publication that another client has truncated and filled again', async () => {
@@ -286,12 +288,14 @@ describe('awaitDurable of a recording without protection', () => {
     (await record()).close();
     const first = member.client;
     await member.connect();
-    await stage.advance(5);
-    await stage.settle(member.client.tryStopRecordingByIdentity(0));
-    await stage.advance(5);
+    await fixture.advance(5);
+    await fixture.settle(member.client.tryStopRecordingByIdentity(0));
+    await fixture.advance(5);
     await truncate(FRAME_LENGTH);
     await record(['other', 'data'], 0);
-    await expect(stage.settle(first.awaitDurable(0, END))).rejects.toThrow('may hold data from that other publication');
+    await expect(fixture.settle(first.awaitDurable(0, END))).rejects.toThrow(
+      'may hold data from that other publication',
+    );
   });
 });
 
@@ -328,7 +332,7 @@ describe('damage', () => {
     flip('0-0.rec', 40);
     member.replaceFile('archive.catalog', undefined);
     member.replaceFile('0.commit', undefined);
-    await stage.advance(11_000, 50); // longer than the interval of the scrub
+    await fixture.advance(11_000, 50); // longer than the interval of the scrub
     expect(await member.run(listCorruption)).toMatchObject([{ intactPosition: 0 }]);
     expect([...member.copyFiles().keys()]).toEqual(expect.arrayContaining(['archive.catalog', '0.commit']));
   });
@@ -393,7 +397,7 @@ describe('damage', () => {
   it('of the last commit before a power failure is not mistaken for a torn tail', async () => {
     await open();
     const publication = await record();
-    await stage.settle(member.client.awaitRecorded(0, publication.offer('last')));
+    await fixture.settle(member.client.awaitRecorded(0, publication.offer('last')));
     await member.restart('lost', () => flip('0-0.rec', END + 33));
     expect(await member.run(listCorruption)).toMatchObject([{ intactPosition: END, ackedPosition: -1 }]);
   });
@@ -402,10 +406,10 @@ describe('damage', () => {
     await open(options);
     const publication = await record();
     const end = publication.offer('last');
-    await stage.settle(member.client.awaitRecorded(0, end));
-    await stage.settle(member.client.tryStopRecordingByIdentity(0));
-    await stage.advance(20);
-    await stage.settle(member.client.awaitDurable(0, end));
+    await fixture.settle(member.client.awaitRecorded(0, end));
+    await fixture.settle(member.client.tryStopRecordingByIdentity(0));
+    await fixture.advance(20);
+    await fixture.settle(member.client.awaitDurable(0, end));
     const cut = member.copyFiles().get('0-0.rec')?.fill(0, END);
     await member.restart('lost', () => member.replaceFile('0-0.rec', cut));
     expect(await member.run((session) => verifyRecording(session, 0))).toMatchObject({ intactPosition: END });
@@ -418,15 +422,15 @@ describe('damage', () => {
     for (let delayMs = 0; delayMs <= 3 * syncMs; delayMs++) {
       await open(options);
       const publication = await record();
-      stage.host.disk.faults.syncMs = syncMs;
+      fixture.host.disk.faults.syncMs = syncMs;
       const end = publication.offer('last');
-      await stage.tick();
+      await fixture.tick();
       const confirming = member.client.awaitDurable(0, end);
       for (let elapsedMs = 0; elapsedMs < delayMs; elapsedMs++) {
-        await stage.tick();
+        await fixture.tick();
       }
-      await stage.settle(Promise.all([confirming, member.client.tryStopRecordingByIdentity(0)]));
-      await stage.advance(3 * syncMs); // the stop syncs the sync marker without delay
+      await fixture.settle(Promise.all([confirming, member.client.tryStopRecordingByIdentity(0)]));
+      await fixture.advance(3 * syncMs); // the stop syncs the sync marker without delay
       const cut = member.copyFiles().get('0-0.rec')?.fill(0, END);
       await member.restart('lost', () => member.replaceFile('0-0.rec', cut));
       const corruption = await member.run((session) => verifyRecording(session, 0));
@@ -437,8 +441,8 @@ describe('damage', () => {
   it.each(SYNC_LEVELS)('is reported if the last segment is missing %s', async (_, options) => {
     await open(options);
     const publication = await record();
-    await stage.settle(member.client.awaitDurable(0, END));
-    await stage.settle(member.client.awaitRecorded(0, publication.offer('not synced at level 0')));
+    await fixture.settle(member.client.awaitDurable(0, END));
+    await fixture.settle(member.client.awaitRecorded(0, publication.offer('not synced at level 0')));
     await member.restart('stop', () => member.replaceFile('0-0.rec', undefined));
     expect(await member.run(listCorruption)).toMatchObject([{ intactPosition: 0 }]);
   });

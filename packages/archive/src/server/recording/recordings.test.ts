@@ -10,8 +10,8 @@ const START = { ...STREAM, sourceLocation: SourceLocation.LOCAL };
 
 describe('the limit of recordings', () => {
   it('does not count what was stopped before any publisher published', async () => {
-    const stage = await ArchiveFixture.open({ maxConcurrentRecordings: 3 });
-    const client = await RawArchiveClient.connect(stage);
+    const fixture = await ArchiveFixture.open({ maxConcurrentRecordings: 3 });
+    const client = await RawArchiveClient.connect(fixture);
     for (let count = 0; count < 50; count++) {
       await client.requestOk('StartRecordingRequest2', START);
       await client.requestOk('StopRecordingRequest', STREAM);
@@ -19,14 +19,14 @@ describe('the limit of recordings', () => {
   });
 
   it('holds, however many publishers have come and gone', async () => {
-    const stage = await ArchiveFixture.open({ maxConcurrentRecordings: 3 });
-    const client = await RawArchiveClient.connect(stage);
+    const fixture = await ArchiveFixture.open({ maxConcurrentRecordings: 3 });
+    const client = await RawArchiveClient.connect(fixture);
     const signals = (count: number): Promise<void> =>
-      stage.until(
+      fixture.until(
         () => client.poll() === 0 && client.received.filter(({ fields }) => 'signal' in fields).length >= count,
       );
     const publishers = await Promise.all(
-      [1, 2, 3].map(() => stage.settle(client.aeron.addExclusivePublication(RECORDED_CHANNEL, 1000))),
+      [1, 2, 3].map(() => fixture.settle(client.aeron.addExclusivePublication(RECORDED_CHANNEL, 1000))),
     );
     await client.requestOk('StartRecordingRequest2', START);
     await signals(3);
@@ -46,19 +46,19 @@ describe('the limit of recordings', () => {
 });
 
 it.each([0, 1, 2, 3, 4, 6, 8])('a recording can be stopped %i ms after its publisher has come', async (delayMs) => {
-  const stage = await ArchiveFixture.open();
-  const client = await RawArchiveClient.connect(stage);
+  const fixture = await ArchiveFixture.open();
+  const client = await RawArchiveClient.connect(fixture);
   const request = client.send('StartRecordingRequest2', START);
   const publishing = client.aeron.addExclusivePublication(RECORDED_CHANNEL, 1000);
-  await stage.advance(delayMs);
+  await fixture.advance(delayMs);
   await client.responseTo(request);
   const isStopped = client.requestOk('StopRecordingRequest', STREAM);
   await isStopped;
-  (await stage.settle(publishing)).close();
+  (await fixture.settle(publishing)).close();
   const signals = () => client.received.flatMap(({ fields }) => ('signal' in fields ? [fields.signal] : []));
-  await stage.advance(20); // a recording that starts late would show now
-  await stage.until(() => client.poll() === 0 && signals().length !== 1);
+  await fixture.advance(20); // a recording that starts late would show now
+  await fixture.until(() => client.poll() === 0 && signals().length !== 1);
   expect([[], [RecordingSignal.START, RecordingSignal.STOP]]).toContainEqual(signals());
   await client.requestOk('StartRecordingRequest2', START);
-  expect(stage.errors).toEqual([]);
+  expect(fixture.errors).toEqual([]);
 });

@@ -13,10 +13,10 @@ it.each([
   // One of these frames ends where the copy ends, but none starts 64 KiB before that.
   ['other frame boundaries', 130, 'x'.repeat(1024), 'is not a continuation of recording 0'],
 ])('a long copy is continued only from a matching source, which was rewritten with %s', async (_, count, text, end) => {
-  const stage = await ArchiveFixture.open();
-  await stage.startOtherArchive({ controlChannel: 'aeron:udp?endpoint=localhost:8110', localControlStreamId: 110 });
-  const source = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
-  const copy = await stage.settle(ArchiveClient.connect({ aeron: stage.connect(), controlRequestStreamId: 110 }));
+  const fixture = await ArchiveFixture.open();
+  await fixture.startOtherArchive({ controlChannel: 'aeron:udp?endpoint=localhost:8110', localControlStreamId: 110 });
+  const source = await fixture.settle(ArchiveClient.connect({ aeron: fixture.connect() }));
+  const copy = await fixture.settle(ArchiveClient.connect({ aeron: fixture.connect(), controlRequestStreamId: 110 }));
   const outcomes: string[] = [];
   copy.on('requestError', ({ message }) => outcomes.push(message));
   copy.on('recordingSignal', ({ signal }) => signal === 'REPLICATE_END' && outcomes.push('ended'));
@@ -25,25 +25,25 @@ it.each([
     total: number,
     message: string,
   ) => {
-    const { publication } = await stage.settle(adding);
+    const { publication } = await fixture.settle(adding);
     for (let i = 0; i < total; i++) {
       while (publication.offer(message) < 0) {
-        await stage.tick();
+        await fixture.tick();
       }
     }
-    await stage.settle(source.awaitRecorded(0, publication.position));
+    await fixture.settle(source.awaitRecorded(0, publication.position));
     publication.close();
-    await stage.poll(async () => (await source.getStopPosition(0)) >= 0);
+    await fixture.poll(async () => (await source.getStopPosition(0)) >= 0);
   };
   const replicate = async (dstRecordingId?: number) => {
     outcomes.length = 0;
-    await stage.settle(copy.replicate(0, 10, 'aeron:udp?endpoint=localhost:8010', { dstRecordingId }));
-    await stage.until(() => outcomes.includes('ended'));
+    await fixture.settle(copy.replicate(0, 10, 'aeron:udp?endpoint=localhost:8010', { dstRecordingId }));
+    await fixture.until(() => outcomes.includes('ended'));
     return outcomes[0];
   };
   await record(source.addRecordedPublication('aeron:ipc?term-length=1m', 1001), COPIED_COUNT, SHORT);
   expect(await replicate()).toBe('ended');
-  await stage.settle(source.truncateRecording(0, 64));
+  await fixture.settle(source.truncateRecording(0, 64));
   await record(source.extendRecording(0), count, text);
   expect(await replicate(0)).toMatch(end);
 });

@@ -25,13 +25,17 @@ const MESSAGES = 500;
 const FAILED = 'REPLICATION_CONNECTION_FAILURE';
 const sourceLocation = SourceLocation.LOCAL;
 
-/** Two archives: the one of the stage is the destination. */
+/** Two archives: that of the fixture is the destination. */
 async function openFixture(options = {}, destinationOptions = {}) {
-  const stage = await ArchiveFixture.open(destinationOptions);
-  await stage.startOtherArchive({ controlChannel: SOURCE_CHANNEL, localControlStreamId: SOURCE_STREAM_ID, ...options });
-  const destination = await RawArchiveClient.connect(stage);
-  const source = await RawArchiveClient.connect(stage, { controlStreamId: SOURCE_STREAM_ID });
-  return { stage, source, destination };
+  const fixture = await ArchiveFixture.open(destinationOptions);
+  await fixture.startOtherArchive({
+    controlChannel: SOURCE_CHANNEL,
+    localControlStreamId: SOURCE_STREAM_ID,
+    ...options,
+  });
+  const destination = await RawArchiveClient.connect(fixture);
+  const source = await RawArchiveClient.connect(fixture, { controlStreamId: SOURCE_STREAM_ID });
+  return { fixture, source, destination };
 }
 
 const REQUEST = {
@@ -64,11 +68,13 @@ describe('a replication', () => {
     ['over a response channel', { replicationChannel: 'aeron:udp?control=localhost:8111|control-mode=response' }],
     ['under a session id of its own', { replicationSessionId: 1234 }],
   ])('copies a recording that has stopped: %s', async (_name, options) => {
-    const { stage, source, destination } = await openFixture();
-    const { recordingId: srcRecordingId, stopPosition } = await recordStream(stage, source, { messageCount: MESSAGES });
+    const { fixture, source, destination } = await openFixture();
+    const { recordingId: srcRecordingId, stopPosition } = await recordStream(fixture, source, {
+      messageCount: MESSAGES,
+    });
     const replicationId = await destination.requestOk('ReplicateRequest2', { ...REQUEST, srcRecordingId, ...options });
     const signals = await signalsOf(destination, replicationId);
-    expect(stage.errors).toEqual([]);
+    expect(fixture.errors).toEqual([]);
     expect(signals).toEqual([
       { name: 'REPLICATE', recordingId: 0, position: 0 },
       { name: 'EXTEND', recordingId: 0, position: 0 },
@@ -76,16 +82,16 @@ describe('a replication', () => {
       { name: 'REPLICATE_END', recordingId: 0, position: NULL_VALUE },
       { name: 'STOP', recordingId: 0, position: stopPosition },
     ]);
-    expect(await replayMessages(stage, destination, 0)).toEqual(messagesFrom(0, MESSAGES));
+    expect(await replayMessages(fixture, destination, 0)).toEqual(messagesFrom(0, MESSAGES));
   });
 
   it('continues a copy that is shorter than its source, and does nothing when it is not', async () => {
-    const { stage, source, destination } = await openFixture();
+    const { fixture, source, destination } = await openFixture();
     const streamId = 1000;
-    const publication = await stage.settle(source.aeron.addExclusivePublication(RECORDED_CHANNEL, streamId));
+    const publication = await fixture.settle(source.aeron.addExclusivePublication(RECORDED_CHANNEL, streamId));
     const start = source.send('StartRecordingRequest2', { streamId, sourceLocation, channel: RECORDED_CHANNEL });
     await source.messageFor('RecordingSignalEvent', start);
-    const [stopPosition = NULL_VALUE] = (await publish(stage, publication, messagesFrom(0, MESSAGES))).slice(-1);
+    const [stopPosition = NULL_VALUE] = (await publish(fixture, publication, messagesFrom(0, MESSAGES))).slice(-1);
     const first = await destination.requestOk('ReplicateRequest2', { ...REQUEST, srcRecordingId: 0, stopPosition });
     expect(await signalsOf(destination, first)).toContainEqual({
       name: 'STOP',
@@ -93,29 +99,29 @@ describe('a replication', () => {
       position: stopPosition,
     });
 
-    await publish(stage, publication, messagesFrom(MESSAGES, MESSAGES));
+    await publish(fixture, publication, messagesFrom(MESSAGES, MESSAGES));
     publication.close();
     const { position: end } = await source.messageFor('RecordingSignalEvent', start);
     const again = { ...REQUEST, srcRecordingId: 0, dstRecordingId: 0 };
     const second = await signalsOf(destination, await destination.requestOk('ReplicateRequest2', again));
     expect(second[0]).toEqual({ name: 'EXTEND', recordingId: 0, position: stopPosition });
     expect(second).toContainEqual({ name: 'SYNC', recordingId: 0, position: end });
-    expect(await replayMessages(stage, destination, 0)).toEqual(messagesFrom(0, 2 * MESSAGES));
+    expect(await replayMessages(fixture, destination, 0)).toEqual(messagesFrom(0, 2 * MESSAGES));
     expect(await signalsOf(destination, await destination.requestOk('ReplicateRequest2', again))).toEqual([
       { name: 'SYNC', recordingId: 0, position: end },
       { name: 'REPLICATE_END', recordingId: 0, position: NULL_VALUE },
     ]);
-    expect(stage.errors).toEqual([]);
+    expect(fixture.errors).toEqual([]);
   });
 
   it('does not take over a recording whose truncation has not ended', async () => {
-    const { stage, source, destination } = await openFixture();
-    await recordStream(stage, source);
-    await recordStream(stage, destination, { streamId: 2000 });
-    stage.host.disk.faults.syncMs = 4000;
+    const { fixture, source, destination } = await openFixture();
+    await recordStream(fixture, source);
+    await recordStream(fixture, destination, { streamId: 2000 });
+    fixture.host.disk.faults.syncMs = 4000;
     const truncation = destination.send('TruncateRecordingRequest', { recordingId: 0, position: 0 });
     while ((await destination.requestOk('StopPositionRequest', { recordingId: 0 })) > 0) {
-      await stage.advance(100, 10);
+      await fixture.advance(100, 10);
     }
     const copy = { ...REQUEST, srcRecordingId: 0, dstRecordingId: 0 };
     const replicationId = await destination.requestOk('ReplicateRequest2', copy);
@@ -126,14 +132,14 @@ describe('a replication', () => {
   });
 
   it('joins the live stream, and the recording continues without the source archive', async () => {
-    const { stage, source, destination } = await openFixture();
+    const { fixture, source, destination } = await openFixture();
     const streamId = 1000;
     const control = 'control=localhost:8120';
     const channel = `aeron:udp?${control}|control-mode=dynamic|term-length=64k|fc=max|ssc=true`;
-    const publication = await stage.settle(source.aeron.addExclusivePublication(channel, streamId));
+    const publication = await fixture.settle(source.aeron.addExclusivePublication(channel, streamId));
     const start = source.send('StartRecordingRequest2', { streamId, sourceLocation, channel });
     await source.messageFor('RecordingSignalEvent', start);
-    await publish(stage, publication, messagesFrom(0, MESSAGES));
+    await publish(fixture, publication, messagesFrom(0, MESSAGES));
     const replicationId = await destination.requestOk('ReplicateRequest2', {
       ...REQUEST,
       srcRecordingId: 0,
@@ -142,26 +148,26 @@ describe('a replication', () => {
     const signals = await signalsOf(destination, replicationId);
     expect(signals.map(({ name }) => name)).toEqual(['REPLICATE', 'EXTEND', 'MERGE', 'REPLICATE_END']);
     await source.requestOk('StopRecordingRequest', { streamId, channel });
-    const positions = await publish(stage, publication, messagesFrom(MESSAGES, MESSAGES));
+    const positions = await publish(fixture, publication, messagesFrom(MESSAGES, MESSAGES));
     publication.close();
     const stop = await destination.messageFor('RecordingSignalEvent', replicationId);
     expect(stop).toMatchObject({ signal: RecordingSignal.STOP, position: positions.at(-1) });
-    expect(await replayMessages(stage, destination, 0)).toEqual(messagesFrom(0, 2 * MESSAGES));
-    expect(stage.errors).toEqual([]);
+    expect(await replayMessages(fixture, destination, 0)).toEqual(messagesFrom(0, 2 * MESSAGES));
+    expect(fixture.errors).toEqual([]);
   });
 
   it('stops when the client requests it, and what was copied stays', async () => {
-    const { stage, source, destination } = await openFixture();
+    const { fixture, source, destination } = await openFixture();
     const streamId = 1000;
-    const publication = await stage.settle(source.aeron.addExclusivePublication(RECORDED_CHANNEL, streamId));
+    const publication = await fixture.settle(source.aeron.addExclusivePublication(RECORDED_CHANNEL, streamId));
     const start = source.send('StartRecordingRequest2', { streamId, sourceLocation, channel: RECORDED_CHANNEL });
     await source.messageFor('RecordingSignalEvent', start);
-    const positions = await publish(stage, publication, messagesFrom(0, MESSAGES));
+    const positions = await publish(fixture, publication, messagesFrom(0, MESSAGES));
     const replicationId = await destination.requestOk('ReplicateRequest2', { ...REQUEST, srcRecordingId: 0 });
     while (
       (await destination.request('RecordingPositionRequest', { recordingId: 0 })).relevantId !== positions.at(-1)
     ) {
-      await stage.tick();
+      await fixture.tick();
     }
     await destination.requestOk('StopReplicationRequest', { replicationId });
     const signals = await signalsOf(destination, replicationId);
@@ -179,8 +185,8 @@ describe('a replication', () => {
     const authenticator = new SimpleAuthenticator([
       { encodedPrincipal: new Uint8Array(0), encodedCredentials: new Uint8Array(0) },
     ]);
-    const { stage, source, destination } = await openFixture({ authenticator });
-    const { recordingId: srcRecordingId } = await recordStream(stage, source, { messageCount: 1 });
+    const { fixture, source, destination } = await openFixture({ authenticator });
+    const { recordingId: srcRecordingId } = await recordStream(fixture, source, { messageCount: 1 });
     const replicationId = await destination.requestOk('ReplicateRequest2', { ...REQUEST, srcRecordingId, ...wrong });
     expect(await errorOf(destination.responseTo(replicationId))).toBe(expected);
     const names = (await signalsOf(destination, replicationId)).map(({ name }) => name);
@@ -195,37 +201,37 @@ describe('a replication', () => {
     ['by default', {}],
     ['with tags', { channelTagId: 4711n, subscriptionTagId: 4712n }],
   ])('ends with an error if its channel cannot be opened: %s', async (_name, options) => {
-    const { stage, source, destination } = await openFixture({}, { replicationTimeoutNs: '500ms' });
-    const { recordingId: srcRecordingId } = await recordStream(stage, source, { messageCount: 1 });
+    const { fixture, source, destination } = await openFixture({}, { replicationTimeoutNs: '500ms' });
+    const { recordingId: srcRecordingId } = await recordStream(fixture, source, { messageCount: 1 });
     const replicationChannel = 'aeron:udp?endpoint=unknown-host:0';
     const request = { ...REQUEST, srcRecordingId, replicationChannel, ...options };
     await signalsOf(destination, await destination.requestOk('ReplicateRequest2', request));
-    expect(stage.errors.join()).toContain('unknown-host');
+    expect(fixture.errors.join()).toContain('unknown-host');
   });
 
   it('keeps its session with the source during a long catch-up, and then joins the live stream', async () => {
     // Java Aeron closes a session whose pings are not read. Here the source sends as many as it does in 50 minutes by
     // default.
-    const { stage, source, destination } = await openFixture(
+    const { fixture, source, destination } = await openFixture(
       { sessionLivenessCheckIntervalNs: '1ms' },
       { replicationResponseStreamId: 4321 },
     );
     const streamId = 1000;
     const control = 'control=localhost:8120';
     const channel = `aeron:udp?${control}|control-mode=dynamic|term-length=64k|fc=max|ssc=true`;
-    const publication = await stage.settle(source.aeron.addExclusivePublication(channel, streamId));
+    const publication = await fixture.settle(source.aeron.addExclusivePublication(channel, streamId));
     await source.messageFor(
       'RecordingSignalEvent',
       source.send('StartRecordingRequest2', { streamId, sourceLocation, channel }),
     );
-    await publish(stage, publication, new Array(3000).fill('x'.repeat(700)));
+    await publish(fixture, publication, new Array(3000).fill('x'.repeat(700)));
     const replicationId = await destination.requestOk('ReplicateRequest2', {
       ...REQUEST,
       srcRecordingId: 0,
       fileIoMaxLength: 1408, // one message in each cycle
       liveDestination: `aeron:udp?endpoint=localhost:0|${control}`,
     });
-    await stage.advance(2000);
+    await fixture.advance(2000);
     const { countersReader } = destination.aeron;
     let readLength = 0;
     countersReader.forEachMetadata((id) => {
@@ -236,7 +242,7 @@ describe('a replication', () => {
     expect(readLength).toBeGreaterThan(64 * 1024); // more than the response channel holds
     const signals = await signalsOf(destination, replicationId);
     expect(signals).toContainEqual({ name: 'MERGE', recordingId: 0, position: publication.position });
-    expect(stage.errors).toEqual([]);
+    expect(fixture.errors).toEqual([]);
   });
 
   it.each([

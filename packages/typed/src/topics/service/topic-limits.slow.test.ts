@@ -323,17 +323,17 @@ it('the ids of another publisher leave the owner space, and each gets its own ba
 
 describe('dead letters', () => {
   function withMessages(settings: object = {}) {
-    const stage = start();
-    const [eve, ann] = [stage.callerOf('eve'), stage.callerOf('ann')];
+    const fixture = start();
+    const [eve, ann] = [fixture.callerOf('eve'), fixture.callerOf('ann')];
     ann.codeOf('aeron.create', { topic: 't', settings });
     range(10).forEach(() => void ann.codeOf('aeron.publish', { topic: 't', records: recordOf(300_000) }));
-    const letterCountOf = (consumer: string) => deadLetterCountOf(stage.state.topics.get('t'), consumer);
+    const letterCountOf = (consumer: string) => deadLetterCountOf(fixture.state.topics.get('t'), consumer);
     const bury = (caller: typeof eve, consumer: string): number => {
       caller.codeOf('aeron.join', { ...OF, ...JOIN, consumer });
       caller.failAll({ consumer });
       return letterCountOf(consumer);
     };
-    return { ...stage, eve, ann, bury, letterCountOf };
+    return { ...fixture, eve, ann, bury, letterCountOf };
   }
 
   it('of all consumers of one caller have one quota, also when a lost worker makes them', () => {
@@ -492,8 +492,8 @@ it('the consumers of one caller evict another caller neither from a topic nor fr
 });
 
 describe('the timer', () => {
-  function aging(stage: ReturnType<typeof start>, owner: string, names: readonly string[], settings: object) {
-    const caller = stage.callerOf(owner);
+  function aging(fixture: ReturnType<typeof start>, owner: string, names: readonly string[], settings: object) {
+    const caller = fixture.callerOf(owner);
     for (const topic of names) {
       caller.codeOf('aeron.create', { topic, settings });
       caller.codeOf('aeron.publish', { topic, records: recordOf(0) });
@@ -504,23 +504,23 @@ describe('the timer', () => {
   const many = range(600).map((index) => `g${index}`);
 
   it('leaves a topic alone while a consumer blocks it, and continues when that has moved', () => {
-    const stage = start();
-    const eve = aging(stage, 'eve', many, { maxAgeMs: 1000, keepUnread: true });
-    stage.advance(2000);
-    expect(stage.advance(60_000)).toBe(0);
+    const fixture = start();
+    const eve = aging(fixture, 'eve', many, { maxAgeMs: 1000, keepUnread: true });
+    fixture.advance(2000);
+    expect(fixture.advance(60_000)).toBe(0);
     eve.codeOf('aeron.reset', { ...OF, topic: 'g7', isForced: false, from: 'now' });
-    stage.advance(100);
-    expect(many.filter((name) => stage.state.topics.get(name).log.isEmpty)).toEqual(['g7']);
+    fixture.advance(100);
+    expect(many.filter((name) => fixture.state.topics.get(name).log.isEmpty)).toEqual(['g7']);
   });
 
   it('serves the earliest deadline first, and lets the owners alternate @weekly', () => {
-    const stage = start();
-    aging(stage, 'eve', many, { maxAgeMs: 1001 });
-    aging(stage, 'eve', ['earliest'], { maxAgeMs: 1000 });
-    aging(stage, 'ann', ['latest'], { maxAgeMs: 1002 });
-    stage.cluster.time += 2000;
-    stage.requests.onTimer(TOPICS_TIMER_ID);
-    const requested = stage.state.topics.leaderEntries.all().map(({ topic }) => topic);
+    const fixture = start();
+    aging(fixture, 'eve', many, { maxAgeMs: 1001 });
+    aging(fixture, 'eve', ['earliest'], { maxAgeMs: 1000 });
+    aging(fixture, 'ann', ['latest'], { maxAgeMs: 1002 });
+    fixture.cluster.time += 2000;
+    fixture.requests.onTimer(TOPICS_TIMER_ID);
+    const requested = fixture.state.topics.leaderEntries.all().map(({ topic }) => topic);
     expect(['earliest', 'latest', 'g599'].map((name) => requested.includes(name))).toEqual([true, true, false]);
   });
 });
@@ -529,8 +529,8 @@ describe('removing a caller', () => {
   const REMOVE = { caller: 'eve', newOwner: null, isForced: false };
 
   function withUsage() {
-    const stage = start(server);
-    const [member, eve, ann] = [stage.callerOf('member'), stage.callerOf('eve'), stage.callerOf('ann')];
+    const fixture = start(server);
+    const [member, eve, ann] = [fixture.callerOf('member'), fixture.callerOf('eve'), fixture.callerOf('ann')];
     member.codeOf('aeron.grant', { caller: 'eve', topics: 'e*', permissions: ['create'] });
     member.codeOf('aeron.create', { topic: 't', settings: { access: { read: ['eve', 'ann'], consume: ['eve'] } } });
     member.codeOf('aeron.publish', { topic: 't', records: Buffer.concat(Array(200).fill(recordOf(0))) });
@@ -541,8 +541,8 @@ describe('removing a caller', () => {
     ['c', 'held'].forEach((consumer) => void eve.codeOf('aeron.join', { ...OF, ...JOIN, consumer }));
     eve.failAll({});
     eve.holdAll({ consumer: 'held' });
-    const mentionsEve = () => /\xa3eve/.test(Buffer.concat([...stage.state.snapshot()]).toString('latin1'));
-    return { ...stage, member, ann, mentionsEve };
+    const mentionsEve = () => /\xa3eve/.test(Buffer.concat([...fixture.state.snapshot()]).toString('latin1'));
+    return { ...fixture, member, ann, mentionsEve };
   }
 
   it('deletes all its data, in steps, and keeps what others have', () => {

@@ -16,40 +16,42 @@ const checksum: Checksum = (buffer, offset, length) =>
   buffer.subarray(offset, length).reduce((sum, byte) => sum + byte, 2 ** 31);
 
 async function recorded(protectRecordings: boolean): Promise<ArchiveFixture> {
-  const stage = await ArchiveFixture.open({ checksum, protectRecordings });
-  await recordStream(stage, await RawArchiveClient.connect(stage), { messageCount: MESSAGE_COUNT });
-  await stage.stopArchive();
-  return stage;
+  const fixture = await ArchiveFixture.open({ checksum, protectRecordings });
+  await recordStream(fixture, await RawArchiveClient.connect(fixture), { messageCount: MESSAGE_COUNT });
+  await fixture.stopArchive();
+  return fixture;
 }
 
 describe('a custom checksum', () => {
   it('is stored with each frame, and a replay finds a changed byte by it', async () => {
-    const stage = await recorded(false);
-    const { files } = stage.platform();
+    const fixture = await recorded(false);
+    const { files } = fixture.platform();
     const segment = new AtomicBuffer(Uint8Array.from(files.read(SEGMENT)));
     expect(segment.getInt32(DATA_HEADER_SESSION_ID_OFFSET) >>> 0).toBe(checksum(segment, DATA_HEADER_BLOCK_LENGTH, 32));
     segment.putUint8(DATA_HEADER_BLOCK_LENGTH, 0);
     files.write(SEGMENT, segment.bytes);
-    await stage.startArchive();
-    const client = await stage.settle(ArchiveClient.connect({ aeron: stage.connect(), errorHandler: () => undefined }));
-    await expect(stage.settle(client.replay(0)[Symbol.asyncIterator]().next())).rejects.toThrow('checksum mismatch');
+    await fixture.startArchive();
+    const client = await fixture.settle(
+      ArchiveClient.connect({ aeron: fixture.connect(), errorHandler: () => undefined }),
+    );
+    await expect(fixture.settle(client.replay(0)[Symbol.asyncIterator]().next())).rejects.toThrow('checksum mismatch');
   });
 
   it.each([false, true])('leaves a recording readable after the tools: isProtected=%s', async (isProtected) => {
-    const stage = await recorded(isProtected);
+    const fixture = await recorded(isProtected);
     const yes = async () => true;
     const call = {
-      platform: stage.platform(),
+      platform: fixture.platform(),
       directory: ARCHIVE_DIRECTORY,
       print: () => undefined,
       confirm: yes,
       promptToContinue: yes,
       isForced: false,
     };
-    await stage.settle(addChecksums(call, { checksum }));
-    expect(await stage.settle(verify(call, { checksum }))).toBe(true);
-    await stage.startArchive();
-    const messages = await replayMessages(stage, await RawArchiveClient.connect(stage), 0);
+    await fixture.settle(addChecksums(call, { checksum }));
+    expect(await fixture.settle(verify(call, { checksum }))).toBe(true);
+    await fixture.startArchive();
+    const messages = await replayMessages(fixture, await RawArchiveClient.connect(fixture), 0);
     expect(messages).toEqual(messagesFrom(0, MESSAGE_COUNT));
   });
 

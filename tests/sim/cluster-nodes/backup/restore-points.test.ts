@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Restore points. See docs/internals/recovery.md#backups. */
-import { BackupDirectory, backupFileSources } from '@aeron/cluster/points/backup-directory';
+import { BackupDirectory, backupFileSources } from '@aeron/cluster/restore-points/backup-directory';
 import { StoredLog } from '@aeron/cluster/tools/stored-log';
 import { encodeFormatHeaders, FORMATS } from '@aeron/core/internal';
 import { FileFixture, PURGING, pathOf, writeAndPurge } from '../file-fixture.ts';
@@ -145,7 +145,7 @@ it('a run finds the leader, takes each block from a member that has it, and take
   onBackupHost({ nodes: 3 }, async (vault, site) => {
     const { cluster, followers, leader } = site;
     const backUpFrom = (directory: string, id: number) =>
-      vault.stage.tool(VAULT, directory, ['backup', `${vault.stage.endpoints.split(',')[id]}`]);
+      vault.fixture.tool(VAULT, directory, ['backup', `${vault.fixture.endpoints.split(',')[id]}`]);
     await site.append('a', 1000, 2);
     await cluster.snapshot();
     leader.disk.flipBit(pathOf('a'), 99);
@@ -203,7 +203,7 @@ it('a following backup notices within seconds that its member is killed, and ask
       'aeron.cluster.backup.response.timeout': '10s',
     };
     // The second attempt would start with the second endpoint.
-    const endpoints = vault.stage.endpoints.split(',');
+    const endpoints = vault.fixture.endpoints.split(',');
     const ordered = endpoints.toSpliced(leader.id, 1).toSpliced(1, 0, `${endpoints[leader.id]}`);
     const options = { follow: true, properties, signal: stop.signal, print: (line: string) => void lines.push(line) };
     const following = vault.run(`backup ${ordered}`, options);
@@ -245,14 +245,14 @@ it('corruption without a copy fails a run, and the advice leads to a point with 
     leader.disk.flipBit(pathOf('a2'), 15_000);
     expect(await vault.run('backup')).toMatch(/^1 .*name=a2.*CLUSTER_DIR repair BACKUP_DIR\. Then back up again/s);
     await site.call('give-up a2 10000 20000');
-    expect(await vault.stage.tool(leader.host.name, '/data/cluster', ['snapshot'])).toMatch(/^0 /);
+    expect(await vault.fixture.tool(leader.host.name, '/data/cluster', ['snapshot'])).toMatch(/^0 /);
     await site.fillLog();
     await site.append('b', 100);
     const reads = site.watch(leader, 'read');
     await vault.backUp();
     expect(reads).not.toContain('a1.dat'); // the failed run has copied it
     cluster.permitLoss();
-    await vault.stage.restoreAll();
+    await vault.fixture.restoreAll();
     await cluster.until(() => leader.service.cluster?.files.length('b') === 100);
     expect(['a', 'a1', 'a2'].map((name) => site.holes(leader, name))).toEqual(['', '', '10000-20000']);
   }));
@@ -297,7 +297,7 @@ it('a run continues without the log between two points if the member has corrupt
     site.leader.disk.flipBit('/data/archive/0-0.rec', 100_000);
     expect((await vault.backUp()).text).toMatch(/retrying the backup: .*corrupt frame.*backup is complete/s);
     site.cluster.permitLoss();
-    await vault.stage.restoreAll();
+    await vault.fixture.restoreAll();
     await site.expectWhole();
   }));
 

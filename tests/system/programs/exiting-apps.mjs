@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Ordinary programs with default settings, for endings.test.ts. Arguments: the role, a directory, and a channel.
+// Ordinary programs with default settings, for process-exit.test.ts. Arguments: the role, a directory, and a channel.
 import { ArchiveClient, ArchivingMediaDriver } from '@aeron/archive';
 import { Aeron } from '@aeron/client';
 import { MediaDriver } from '@aeron/driver';

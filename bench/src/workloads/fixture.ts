@@ -7,13 +7,13 @@ import type { Contender, DriverProperties, ProgramArguments, ProgramName } from 
 import { newDirectory } from '../contenders/directories.ts';
 import { Program, type Values } from '../contenders/program.ts';
 import type { Scale } from './scale.ts';
-import type { DriverExtras, RunningDriver, Stage } from './workload.ts';
+import type { DriverExtras, RunningDriver, WorkloadFixture } from './workload.ts';
 
 const SETTLING_MS = 200;
 const DRIVER_TIMEOUT_MS = 60_000;
 const POLL_MS = 50;
 
-export function createFixture(contender: Contender, scale: Scale, properties: DriverProperties): Stage {
+export function createFixture(contender: Contender, scale: Scale, properties: DriverProperties): WorkloadFixture {
   return {
     contender,
     scale,

@@ -27,7 +27,7 @@ type Ending = keyof typeof ENDINGS;
 
 /** @returns the directories of the drivers that the program has used. */
 async function run(fixture: SystemFixture, start: Start, ending: Ending, place: readonly string[]): Promise<string[]> {
-  const program = fixture.startProgram('ending.mjs', start, ending, ...place);
+  const program = fixture.startProgram('exit-without-close.mjs', start, ending, ...place);
   await until(
     () => program.stdout.includes('\n') || !program.isRunning,
     () => `the start: ${program.stderr}`,

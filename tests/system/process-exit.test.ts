@@ -14,7 +14,7 @@ it('an application with its own driver delivers its last messages however it exi
     const driver = await fixture.startDriver(directory);
     const startReader = async () => {
       const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}|term-length=8m`;
-      const reader = fixture.startProgram('endings.mjs', 'read', directory, channel);
+      const reader = fixture.startProgram('exiting-apps.mjs', 'read', directory, channel);
       await until(
         () => reader.stdout.includes('reading'),
         () => `the reader: ${reader.stderr}`,
@@ -23,7 +23,7 @@ it('an application with its own driver delivers its last messages however it exi
     };
     for (const role of ['close both', 'close the driver', 'reach the end']) {
       const { channel, reader } = await startReader();
-      expect(await fixture.startProgram('endings.mjs', role, fixture.newDirectory(), channel).ended).toMatchObject(
+      expect(await fixture.startProgram('exiting-apps.mjs', role, fixture.newDirectory(), channel).ended).toMatchObject(
         CLEAN,
       );
       await until(
@@ -42,7 +42,12 @@ it('an application with its own driver delivers its last messages however it exi
 
 it('an archive that closes with its driver has recorded the last messages', async () => {
   await withFixture(async (fixture) => {
-    const { ended } = fixture.startProgram('endings.mjs', 'record', fixture.newDirectory(), fixture.createDirectory());
+    const { ended } = fixture.startProgram(
+      'exiting-apps.mjs',
+      'record',
+      fixture.newDirectory(),
+      fixture.createDirectory(),
+    );
     expect(await ended).toMatchObject({ ...CLEAN, stdout: 'missing=0\n' });
   });
 });

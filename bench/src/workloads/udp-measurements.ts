@@ -4,13 +4,13 @@
 import { freePort } from '../../../tests/support/ports.ts';
 import type { DriverProperties } from '../contenders/contender.ts';
 import type { Values } from '../contenders/program.ts';
-import { type DriverExtras, kiloRate, type Stage } from './workload.ts';
+import { type DriverExtras, kiloRate, type WorkloadFixture } from './workload.ts';
 
 const STREAM_ID = 1001;
 
 /** @returns thousands of messages per second. */
 export function udpRate(
-  { withDriver, scale }: Stage,
+  { withDriver, scale }: WorkloadFixture,
   length: number,
   properties: DriverProperties,
   extras?: DriverExtras,
@@ -29,7 +29,7 @@ export function udpRate(
 
 /** @param everyUs 0: without a pause. @returns percentiles, ns. */
 export function udpRoundTrips(
-  { withDriver, scale }: Stage,
+  { withDriver, scale }: WorkloadFixture,
   everyUs: number,
   properties: DriverProperties,
 ): Promise<Values> {
