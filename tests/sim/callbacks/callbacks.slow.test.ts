@@ -17,6 +17,7 @@ import { AgentInvoker, AtomicBuffer } from '@aeron/core/internal';
 import { declaredVersions } from '../../../packages/cluster/src/config/snapshot-versions.ts';
 import { acceptsAppVersion } from '../../../packages/cluster/src/config/versions.ts';
 import { ExtensionHost } from '../../../packages/cluster/src/module/base/extension-host.ts';
+import { MarkerRequests } from '../../../packages/cluster/src/module/base/marker-requests.ts';
 import { ServiceCallbacks } from '../../../packages/cluster/src/service/service-callbacks.ts';
 import { HANDLES_ENTRY } from '../../../packages/cluster/src/service/service-observer.ts';
 import { checkClusterClock } from '../../../packages/cluster/src/state/supplied-clock.ts';
@@ -36,7 +37,7 @@ const CALLBACKS = {
   'a promise is refused, as the tests below show': `
     Agent AppVersionValidator BlockHandler ChannelUri.transformAlias Checksum ClaimWriter Cluster.asQuery
     ClusterClient.query ClusterClient.request ClusterClock ClusterConnectOptions.correlationIdOf ClusteredService
-    ClusteredService.minReaderVersion ConsensusModuleExtension.minReaderVersion
+    ClusteredService.minReaderVersion
     CongestionControlSupplier ConsensusModuleExtension ControlledFragmentHandler CounterFilter CredentialsSupplier
     DriverDirectory.readCounters DriverSuppliers.receiveEndpointLoss DriverSuppliers.sendEndpointLoss EgressListener
     FlowControlSupplier FragmentHandler NameResolverSupplier RawBlockHandler ReservedValueSupplier`,
@@ -241,7 +242,7 @@ describe('a promise is rejected', () => {
     header.buffer.putUint8(5, 0xc0);
     const buffer = AtomicBuffer.allocate(128);
     expect(() => {
-      host.start({} as never);
+      host.start({} as never, new MarkerRequests());
       host.onIngressMessage(buffer, 0, 8, header);
       host.onLogFragment(buffer, 0, 8, header);
       for (const Entry of [SessionOpenEventFlyweight, SessionCloseEventFlyweight, NewLeadershipTermEventFlyweight]) {

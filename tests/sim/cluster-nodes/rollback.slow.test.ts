@@ -70,8 +70,8 @@ function restartAll(cluster: Tallies, release: Release<Tally>): void {
 
 const isRejected = ({ failure }: SimulatedNode): boolean => REJECTION.test(failure?.message ?? '');
 
-async function expectNoService(cluster: Tallies): Promise<void> {
-  await cluster.until(() => cluster.nodes.filter(isRejected).length > cluster.nodes.length / 2);
+async function expectNoService(cluster: Tallies, hasStopped = isRejected): Promise<void> {
+  await cluster.until(() => cluster.nodes.filter(hasStopped).length > cluster.nodes.length / 2);
   await cluster.throughout(10_000, () => expect(cluster.leader?.id).toBeUndefined());
 }
 
@@ -117,17 +117,121 @@ it.each([
   }),
 );
 
-it('rejects the old build if it still has the version setting of the new one', () =>
+describe.each([
+  ['is missing', undefined],
+  ['is its own version', '0.0.2'],
+  ['is a function that never rises', () => '0.0.2'],
+])('a release whose minReaderVersion %s', (_, minReaderVersion) => {
+  const release = { ...newer, service: (): Tally => ({ ...createTally(true), minReaderVersion }) };
+
+  async function upgrade(cluster: Tallies, nodes: readonly SimulatedNode<Tally>[]): Promise<void> {
+    for (const node of nodes) {
+      cluster.deploy(node, release);
+      await cluster.until(() => node.isReady);
+    }
+    await cluster.settle();
+  }
+
+  it.each([1, 3])('cannot be rolled back before its first snapshot, once all %d members run it', (nodes) =>
+    simulate({ ...divergingOptions, ...older, nodes }, async (cluster) => {
+      await cluster.snapshot();
+      await upgrade(cluster, cluster.nodes);
+      await send(await cluster.connect(), 'on', 'add');
+      restartAll(cluster, older);
+      await expectNoService(cluster, ({ failure }) => /the log requires.* does not declare/.test(`${failure}`));
+      restartAll(cluster, release);
+      await cluster.awaitLeader();
+      expect(await send(await cluster.connect(), 'get')).toBe(10);
+    }),
+  );
+
+  it('can be rolled back while one member has not been upgraded, even if that member is down', () =>
+    simulate({ ...options, ...older }, async (cluster) => {
+      await cluster.settle();
+      const last = await cluster.awaitLeader();
+      await upgrade(
+        cluster,
+        cluster.nodes.filter((node) => node !== last),
+      );
+      last.kill();
+      await cluster.awaitLeader();
+      await send(await cluster.connect(), 'add');
+      cluster.deploy(last, older);
+      await cluster.until(() => last.isReady);
+      await send(await cluster.connect(), 'add');
+      restartAll(cluster, older);
+      await cluster.awaitLeader();
+      expect(await send(await cluster.connect(), 'get')).toBe(2);
+    }));
+});
+
+it('allows a rollback after members started with the feature flag on, and it was turned off', () =>
+  simulate(options, async (cluster) => {
+    await send(await cluster.connect(), 'on', 'add');
+    await cluster.snapshot();
+    restartAll(cluster, newer);
+    await cluster.awaitLeader();
+    await send(await cluster.connect(), 'off');
+    await cluster.snapshot();
+    for (const release of [newer, older]) {
+      await (await cluster.awaitLeader()).stop(); // starts a term in which the leader has applied 'off'
+      await cluster.awaitLeader();
+      await send(await cluster.connect(), 'get');
+      restartAll(cluster, release);
+    }
+    await cluster.awaitLeader();
+    expect(await send(await cluster.connect(), 'add')).toBe(11);
+  }));
+
+it.each([
+  ['was not acknowledged before a rollback', true],
+  ['was sent to the old build', false],
+])('the new build does not enable a feature flag that %s', (_, startsNew) =>
+  simulate({ ...divergingOptions, ...(!startsNew && older) }, async (cluster) => {
+    await commitWithoutMarker(cluster, 'on');
+    restartAll(cluster, older);
+    await cluster.awaitLeader();
+    expect(await send(await cluster.connect(), 'add')).toBe(1);
+    restartAll(cluster, newer);
+    await cluster.until(() => cluster.nodes.filter(({ isRunning }) => !isRunning).length >= 2);
+    expect(cluster.nodes.find(({ failure }) => failure)?.failure?.cause).toMatchObject({ code: 'CLUSTER_APP_VERSION' });
+    restartAll(cluster, older); // as the error advises
+    await cluster.settle();
+    await cluster.snapshot();
+    restartAll(cluster, newer);
+    await cluster.awaitLeader();
+    expect(await send(await cluster.connect(), 'add')).toBe(2);
+  }),
+);
+
+it('a member whose snapshot is from the old build accepts a feature flag in the same term', () =>
+  simulate(options, async (cluster) => {
+    await cluster.settle();
+    const last = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode<Tally>;
+    cluster.deploy(last, older);
+    await cluster.settle();
+    await cluster.snapshot();
+    cluster.deploy(last, newer);
+    await cluster.until(() => last.isReady);
+    await send(await cluster.connect(), 'on', 'add');
+    await cluster.until(() => last.service.total === 10);
+  }));
+
+it.each([
+  ['no', undefined],
+  ['its own', () => '0.0.1'],
+])("rejects an old build with %s function that has the new build's version setting", (_, minReaderVersion) =>
   simulate(divergingOptions, async (cluster) => {
     await send(await cluster.connect(), 'on', 'add');
-    restartAll(cluster, { ...older, appVersion: newer.appVersion });
+    restartAll(cluster, { ...newer, service: () => ({ ...older.service(), minReaderVersion }) });
     const hasStopped = ({ failure }: SimulatedNode) => /not the build that wrote the log/.test(failure?.message ?? '');
     await cluster.until(() => cluster.nodes.filter(hasStopped).length >= 2);
     await cluster.throughout(10_000, () => expect(cluster.leader?.id).toBeUndefined());
     restartAll(cluster, newer);
     await cluster.awaitLeader();
     expect(await send(await cluster.connect(), 'get')).toBe(10);
-  }));
+  }),
+);
 
 it('acknowledges the feature flag only when its marker is committed, however long that takes', () =>
   simulate(options, async (cluster) => {
@@ -200,7 +304,8 @@ it('protects the responses of another service once the marker is committed', () 
       },
     };
   };
-  const release = { ...newer, service: [older.service, silent] };
+  const unchanged = (): Tally => ({ ...older.service(), minReaderVersion: '0.0.1' });
+  const release = { ...newer, service: [unchanged, silent] };
   return simulate({ ...divergingOptions, ...release }, async (cluster) => {
     const client = await cluster.connect();
     await cluster.settle();

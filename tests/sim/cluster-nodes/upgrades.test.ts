@@ -178,6 +178,17 @@ describe('a snapshot of a newer version', () => {
     );
   });
 
+  it('is not needed to stop an older extension, because the log has a marker', () => {
+    const module = () => ({ extension: { onIngressMessage: () => true, onLogMessage: () => undefined } });
+    return simulate({ ...newer, service: [], module, nodes: 1 }, async (cluster) => {
+      const node = await cluster.awaitLeader();
+      await cluster.connect();
+      cluster.deploy(node, { ...older, service: [] });
+      await cluster.until(() => node.isReady || !node.isRunning);
+      expect(node.failure?.message).toContain('the log requires a newer version');
+    });
+  });
+
   it.each(['declared', 'accepted'])('is rejected by an extension, unless it is %s as readable', (how) => {
     let minReaderVersion: string | undefined;
     let version: string | undefined;

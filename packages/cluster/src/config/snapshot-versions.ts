@@ -50,6 +50,11 @@ export interface VersionRise extends SnapshotVersions {
   readonly logPosition: number;
 }
 
+/** The `logPosition` of a marker for the version that a release requires from its start, without any feature flag. */
+export const BASELINE_POSITION = -1;
+/** The default of `aeron.cluster.app.version`. No release is older, so this version needs no marker. */
+export const FIRST_VERSION = 1;
+
 /** The settings of a member that loads a snapshot. */
 export interface SnapshotReader {
   readonly appVersion: number;
@@ -116,13 +121,17 @@ export function requireReplayable(rise: VersionRise, reader: SnapshotReader, log
     return;
   }
   const writerVersion = formatVersion(rise.appVersion);
-  const details = withFields`writerVersion=${writerVersion} minReaderVersion=${formatVersion(rise.minReaderVersion)} appVersion=${formatVersion(appVersion)} logPosition=${rise.logPosition}`;
+  const versions = withFields`writerVersion=${writerVersion} minReaderVersion=${formatVersion(rise.minReaderVersion)} appVersion=${formatVersion(appVersion)}`;
+  const isBaseline = rise.logPosition === BASELINE_POSITION;
+  const details = isBaseline ? versions : withFields`${versions} logPosition=${rise.logPosition}`;
   if (rise.appVersion > acceptedSnapshotVersion) {
     throw new AeronError(
       'CLUSTER_APP_VERSION',
       joinMessages([
         withFields`the log requires a newer version of the service: ${details}. Start this member with version ${writerVersion} again.`,
-        'If you still want to roll back, first disable the feature flag in that version and take a snapshot.',
+        isBaseline
+          ? 'That version does not declare in minReaderVersion that the deployed version can replace it.'
+          : 'If you still want to roll back, first disable the feature flag in that version and take a snapshot.',
         `If you have verified that the deployed service version produces the same results as the newer one, set aeron.cluster.accept.snapshot.version=${writerVersion} instead`,
       ]),
     );
@@ -153,19 +162,35 @@ export function requireSnapshotOfReader(
 }
 
 /**
- * Detects an older build that runs with the newer build's version setting: the version that raised `minReaderVersion`
- * declares it as a function, so a build of that version must have one.
+ * Rejects a marker of this service's own version when this service did not raise `minReaderVersion` before it. The same
+ * build would have raised it, so this is another build with the same version setting.
  *
  * @throws AeronError CLUSTER_APP_VERSION.
  */
-export function requireSameBuild(rise: VersionRise, owner: SnapshotOwner, reader: SnapshotReader): void {
+export function requireSameBuild(rise: VersionRise, reader: SnapshotReader): void {
   const { appVersion, acceptedSnapshotVersion = 0 } = reader;
-  const hasFunction = typeof owner.minReaderVersion === 'function';
-  if (rise.appVersion === appVersion && !hasFunction && rise.appVersion > acceptedSnapshotVersion) {
+  if (rise.appVersion === appVersion && rise.appVersion > acceptedSnapshotVersion) {
     const details = withFields`appVersion=${formatVersion(appVersion)} logPosition=${rise.logPosition}`;
     throw new AeronError(
       'CLUSTER_APP_VERSION',
-      withFields`the deployed service is not the build that wrote the log under this version, because it has no minReaderVersion function: ${details}. Start the newer build again. In a rollback, also reset aeron.cluster.app.version`,
+      withFields`the deployed service is not the build that wrote the log under this version, because its minReaderVersion did not rise at the same entry: ${details}. Start the newer build again. In a rollback, also reset aeron.cluster.app.version`,
+    );
+  }
+}
+
+/**
+ * Rejects a rise of `minReaderVersion` that has no marker and is followed by entries of an older leader. That leader
+ * ignored the feature flag, so this code would change the results that it acknowledged.
+ *
+ * @throws AeronError CLUSTER_APP_VERSION.
+ */
+export function requireCapableLeader(leaderVersion: number, rise: VersionRise, reader: SnapshotReader): void {
+  if (leaderVersion < rise.minReaderVersion && rise.appVersion > (reader.acceptedSnapshotVersion ?? 0)) {
+    const version = formatVersion(leaderVersion);
+    const details = withFields`leaderVersion=${version} minReaderVersion=${formatVersion(rise.minReaderVersion)} logPosition=${rise.logPosition}`;
+    throw new AeronError(
+      'CLUSTER_APP_VERSION',
+      withFields`the log enables a feature flag that an older leader ignored, so acknowledged results would change: ${details}. Start all members with version ${version}, take a snapshot, and then upgrade again`,
     );
   }
 }

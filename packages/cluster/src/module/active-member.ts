@@ -152,7 +152,7 @@ export class ActiveMember {
     this.#clients = clients;
     this.#divergence = this.#createDivergenceGuard(dependencies, hasJavaPeer, trySnapshot);
     const backups = new BackupRequests(sessions);
-    this.#leaderAppender = new LeaderAppender(sessions, serviceLink);
+    this.#leaderAppender = new LeaderAppender(sessions, serviceLink.markers, () => changes.oldestAppVersion);
     this.#reserve = new StorageReserve(log, { view, admission: clients.admission, trySnapshot });
     this.#metrics = new LeaderMetrics(log, { view, progresses: dependencies.memberPositions, queries: this.#queries });
 
@@ -181,7 +181,7 @@ export class ActiveMember {
       { costListener: clients.admission, onCloseReader: (id) => clients.readers.onServiceClose(id) },
     );
     shared.membership.onChange(() => updateLogDestinations(log));
-    extension?.start(extensionControl(sessions, clients));
+    extension?.start(extensionControl(sessions, clients), serviceLink.markers);
   }
 
   #createLogDependencies(dependencies: MemberDependencies, started: StartedMember, rules: RuleRunner): LogDependencies {

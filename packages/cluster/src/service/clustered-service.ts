@@ -91,9 +91,9 @@ export interface ClusteredService {
    */
   readonly hasTypedCalls?: boolean;
   /**
-   * The oldest version of this service that can read its snapshots, such as `1.0.0`. Each snapshot records it, so that
-   * you can roll back by redeploying that version unchanged. The default is this release's own
-   * `aeron.cluster.app.version`, and older code then refuses to start from the snapshot.
+   * The oldest version of this service, such as `1.0.0`, that can read its snapshots and gives the same results for its
+   * log entries. You can roll back by redeploying that version unchanged. The default is this release's own
+   * `aeron.cluster.app.version`, so older code refuses to start once all members have run this release.
    *
    * Use a function if a feature flag in the state turns a new format or rule on. The function is called after each log
    * entry and for each snapshot, so it must be cheap, and must not change the state. When an entry raises the result,

@@ -210,6 +210,7 @@ export class LogEntries {
     state.timeUnit = timeUnit;
     const { termBaseLogPosition, leaderMemberId, logSessionId } = event;
     this.versions.logVersion = appVersion;
+    this.#dependencies.rollbackGuard.onNewLeader(appVersion);
     callbacks.applyEntry('onNewLeadershipTerm', leadershipTermId, () =>
       service.onNewLeadershipTerm?.({
         leadershipTermId,

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Puts a marker into the log when a feature flag raises `minReaderVersion`, and stops older code at that marker. See
+ * Puts a service's `minReaderVersion` into the log as a marker, and stops older code at that marker. See
  * docs/internals/recovery.md#rollback.
  */
 import { type MinReaderMarkerFields, MinReaderMarkerFlyweight } from '@aeron/codecs/internal-cluster';
 import type { Clock, ComponentLogger } from '@aeron/core/internal';
 import {
+  BASELINE_POSITION,
   declaredVersions,
+  FIRST_VERSION,
+  requireCapableLeader,
   requireReplayable,
   requireSameBuild,
   requireSnapshotOfReader,
@@ -36,6 +39,10 @@ interface GuardDependencies {
 export class RollbackGuard {
   readonly #dependencies: GuardDependencies;
   #version = 0;
+  /** The lowest `minReaderVersion` since the start. The module appends its marker when all members are upgraded. */
+  #baseline = 0;
+  /** The version of the current leader. It is unknown after a snapshot is loaded, until the next term. */
+  #leaderVersion = Number.POSITIVE_INFINITY;
   /** The last value of `service.minReaderVersion`, cached so that it is parsed only when it changes. */
   #declared: unknown;
   #hasFailed = false;
@@ -68,16 +75,23 @@ export class RollbackGuard {
   }
 
   /**
-   * Starts monitoring if `minReaderVersion` is a function. Call it after `onStart`.
+   * Reports the baseline, and starts monitoring if `minReaderVersion` is a function. Call it after `onStart`.
    *
    * @throws AeronError INVALID_ARGUMENT if the version is invalid, so that the deployment fails.
    */
   start(): void {
     const { config, service, ioObserver } = this.#dependencies;
     this.#version = declaredVersions(config.appVersion, service).minReaderVersion;
+    if (this.#version > FIRST_VERSION) {
+      this.#reportBaseline(this.#version);
+    }
     if (typeof service.minReaderVersion === 'function') {
       ioObserver.entryListener = this;
     }
+  }
+
+  onNewLeader(appVersion: number): void {
+    this.#leaderVersion = appVersion;
   }
 
   /** Defers responses until the entry ends, because a service may respond before it enables a feature flag. */
@@ -86,6 +100,7 @@ export class RollbackGuard {
     this.#updateHold();
   }
 
+  /** @throws AeronError CLUSTER_APP_VERSION if an older leader has ignored a feature flag. */
   onEntryEnd(): void {
     const { config, link, state } = this.#dependencies;
     const minReaderVersion = this.#currentVersion();
@@ -96,6 +111,12 @@ export class RollbackGuard {
       this.#pending = { appVersion: config.appVersion, minReaderVersion, logPosition };
       this.#requestedTermId = undefined;
     }
+    if (this.#pending !== undefined && !config.acceptsChangedCode) {
+      requireCapableLeader(this.#leaderVersion, this.#pending, config);
+    }
+    if (minReaderVersion < this.#baseline) {
+      this.#reportBaseline(minReaderVersion);
+    }
     this.#version = minReaderVersion;
     this.#isInEntry = false;
     this.poll();
@@ -103,15 +124,22 @@ export class RollbackGuard {
 
   /** Applies the marker of any service. @throws AeronError CLUSTER_APP_VERSION if this service must not continue. */
   onMarker(marker: VersionRise & { readonly serviceId: number }): void {
-    const { clock, config, logger, service, sessions } = this.#dependencies;
+    const { clock, config, link, logger, sessions } = this.#dependencies;
     requireReplayable(marker, config, logger);
-    if (marker.serviceId === config.serviceId && !config.acceptsChangedCode) {
-      requireSameBuild(marker, service, config);
+    if (marker.logPosition === BASELINE_POSITION) {
+      return;
     }
     if (this.#snapshot !== undefined) {
       requireSnapshotOfReader(this.#snapshot, marker, config);
     }
-    if (marker.serviceId === config.serviceId && marker.minReaderVersion >= (this.#pending?.minReaderVersion ?? 0)) {
+    if (marker.serviceId !== config.serviceId) {
+      return;
+    }
+    if (this.#pending === undefined) {
+      if (link.hasExtendedProtocol && !config.acceptsChangedCode) {
+        requireSameBuild(marker, config);
+      }
+    } else if (marker.minReaderVersion >= this.#pending.minReaderVersion) {
       this.#pending = undefined;
       this.#updateHold();
       sessions.poll(clock.nanoTime()); // sends the responses now, because the next entry may block them again
@@ -136,6 +164,13 @@ export class RollbackGuard {
   #marker(rise: VersionRise): MinReaderMarkerFields {
     const { config, state } = this.#dependencies;
     return { ...rise, serviceId: config.serviceId, leadershipTermId: state.leadershipTermId, timestamp: 0 };
+  }
+
+  #reportBaseline(minReaderVersion: number): void {
+    const { config, link } = this.#dependencies;
+    this.#baseline = minReaderVersion;
+    const baseline = { appVersion: config.appVersion, minReaderVersion, logPosition: BASELINE_POSITION };
+    link.post(new MinReaderMarkerFlyweight(), this.#marker(baseline));
   }
 
   #updateHold(): void {

@@ -42,9 +42,8 @@ export function chooseReleasePlan(seed: number): ReleasePlan {
     skipsUnknown: version !== 'forgotten' && random.chance(0.5),
     declaresReader: random.chance(0.6),
   };
-  // Only a declaration that rises with a feature flag protects the log when all members restart without a snapshot.
-  const isGuarded =
-    kind === 'sbe' && version === 'right' && plan.declaresReader && !['rule', 'snapshot'].includes(change);
+  // A marker protects the log when all members restart without a snapshot, with or without a declaration.
+  const isGuarded = kind === 'sbe' && version === 'right' && !['rule', 'snapshot'].includes(change);
   return isGuarded && random.chance(0.5) ? { ...plan, rollbackMethod: 'at once' } : plan;
 }
 

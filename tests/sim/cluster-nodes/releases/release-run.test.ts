@@ -35,6 +35,11 @@ it.each<[string, ReleasePlan, string[]]>([
     ['rollback', 'remedy: newer snapshot', 'ends with new'],
   ],
   [
+    'without a declaration, a rollback of all members at once is rejected too',
+    { ...RIGHT, change: 'message', declaresReader: false, rollbackAfter: 4, rollbackMethod: 'at once' },
+    ['rollback', 'remedy: newer snapshot', 'ends with new'],
+  ],
+  [
     'without a declaration, it needs the setting',
     { ...RIGHT, declaresReader: false, rollbackAfter: 3, rollbackMethod: 'shutdown' },
     ['rollback', 'remedy: newer snapshot', 'ends with old-accepting'],

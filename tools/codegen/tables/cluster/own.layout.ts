@@ -202,12 +202,12 @@ export const minReaderMarker = message(
   {
     leadershipTermId: LEADERSHIP_TERM_ID.at(0),
     timestamp: TIMESTAMP.at(8),
-    logPosition: i64.at(16).about('End of the entry that raised the version.'),
+    logPosition: i64.at(16).about('End of the entry that raised the version, or -1 for the baseline of a release.'),
     serviceId: i32.at(24),
     appVersion: i32.at(28).about('Version of the service that applied that entry.'),
     minReaderVersion: i32.at(32),
   },
   {
-    doc: "A log entry: an earlier entry raised a service's minReaderVersion. The leader's service requests it with the same message, and a snapshot contains it while it is pending.",
+    doc: "A log entry that records a service's minReaderVersion. The leader's service requests it with the same message, and a snapshot contains it while it is pending.",
   },
 );

@@ -19,8 +19,8 @@ import type { ClusterRole, SessionCloseReason } from '../../state/service-log-st
  * @source aeron-cluster/ConsensusModuleExtension
  */
 export interface ConsensusModuleExtension {
-  /** As `ClusteredService.minReaderVersion`. */
-  readonly minReaderVersion?: string | (() => string) | undefined;
+  /** As `ClusteredService.minReaderVersion`, but it can't be a function. */
+  readonly minReaderVersion?: string | undefined;
   /**
    * Called when the member starts.
    *

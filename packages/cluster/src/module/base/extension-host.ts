@@ -15,6 +15,7 @@ import { formatVersion } from '@aeron/codecs/internal';
 import { CLUSTER_SCHEMA, CloseReason, ClusterAction } from '@aeron/codecs/internal-cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import {
+  AeronError,
   AgentTerminationError,
   type AtomicBuffer,
   assert,
@@ -29,14 +30,22 @@ import {
   workCountOf,
 } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
-import { declaredVersions, requireReadable, type SnapshotVersions } from '../../config/snapshot-versions.ts';
+import {
+  BASELINE_POSITION,
+  declaredVersions,
+  requireReadable,
+  requireReplayable,
+  type SnapshotVersions,
+} from '../../config/snapshot-versions.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { Effect } from '../../consensus/effects.ts';
 import type { Input } from '../../consensus/inputs.ts';
+import { NULL_VALUE } from '../../consensus/messages.ts';
 import { BoundedBuffers } from '../../protocol/bounded-buffers.ts';
 import { enumNames } from '../../protocol/enum-names.ts';
 import type { ConsensusModuleControl, ConsensusModuleExtension } from './consensus-module-extension.ts';
 import { isForeignMessage } from './consensus-module-extension.ts';
+import type { MarkerRequests } from './marker-requests.ts';
 import type { ServiceLog } from './service-link.ts';
 
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
@@ -76,6 +85,7 @@ export class ExtensionHost {
         ),
       NewLeadershipTermEvent: ({ leadershipTermId }) =>
         requireSyncResult('onNewLeadershipTerm', extension.onNewLeadershipTerm?.(leadershipTermId)),
+      MinReaderMarker: (marker) => requireReplayable(marker, dependencies.config, dependencies.logger),
       ClusterActionRequest: ({ action, flags }, position) => {
         if (action === ClusterAction.SNAPSHOT && flags === 0) {
           this.#ackPosition = position;
@@ -122,11 +132,12 @@ export class ExtensionHost {
     this.#snapshot = Object.assign([...messages], { version: formatVersion(versions.appVersion) });
   }
 
-  start(control: Omit<ConsensusModuleControl, 'archive'>): void {
+  start(control: Omit<ConsensusModuleControl, 'archive'>, markers: MarkerRequests): void {
     assert(this.#archive !== undefined, 'the extension has no archive client');
     requireSyncResult('onStart', this.#extension.onStart?.({ ...control, archive: this.#archive }, this.#snapshot));
     this.#snapshot = undefined;
-    this.snapshotVersions(); // fails at startup if `minReaderVersion` is invalid
+    const marker = { serviceId: NULL_VALUE, leadershipTermId: NULL_VALUE, timestamp: 0 };
+    markers.add({ ...marker, ...this.snapshotVersions(), logPosition: BASELINE_POSITION });
   }
 
   *join({ role, channel, streamId, sessionId, position }: ServiceLog): Task<void> {
@@ -207,6 +218,11 @@ export class ExtensionHost {
 
   /** Returns the versions to record in a snapshot. @throws AeronError INVALID_ARGUMENT. */
   snapshotVersions(): SnapshotVersions {
+    const { minReaderVersion } = this.#extension;
+    if (typeof minReaderVersion === 'function') {
+      // The module can't hold an extension's responses until a marker is committed.
+      throw new AeronError('INVALID_ARGUMENT', "an extension's minReaderVersion must be a version, not a function");
+    }
     return declaredVersions(this.#dependencies.config.appVersion, this.#extension);
   }
 

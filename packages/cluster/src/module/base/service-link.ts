@@ -10,7 +10,6 @@ import type { Aeron, ExclusivePublication, Subscription } from '@aeron/client';
 import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
 import {
   CLUSTER_SCHEMA,
-  type MinReaderMarkerFields,
   type ReaderQueryFields,
   type RewriteRequestFields,
   type ServiceCostsFields,
@@ -25,6 +24,7 @@ import { cloneMessage } from '../../protocol/clone-message.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../protocol/message-writer.ts';
 import { SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 import { isReaderId } from '../../state/session-owner.ts';
+import { MarkerRequests } from './marker-requests.ts';
 
 const FRAGMENT_LIMIT = 25;
 /**
@@ -81,8 +81,7 @@ export class ServiceLink {
   readonly deletedFilePositions = new Map<number, number>();
   /** The pending requests to rewrite files. */
   readonly rewriteRequests: RewriteRequestFields[] = [];
-  /** Per service id, the marker that the service asked the leader to append. */
-  readonly markerRequests = new Map<number, MinReaderMarkerFields>();
+  readonly markers = new MarkerRequests();
   readonly #publication: ExclusivePublication;
   readonly #subscription: Subscription;
   readonly #writer = new MessageWriter();
@@ -141,7 +140,7 @@ export class ServiceLink {
           this.capabilities = this.#serviceCount === 1 ? { validates, hasTypedCalls } : this.capabilities;
         },
         RewriteRequest: (request) => void this.rewriteRequests.push(request.toObject()),
-        MinReaderMarker: (marker) => void this.markerRequests.set(marker.serviceId, marker.toObject()),
+        MinReaderMarker: (marker) => this.markers.add(marker.toObject()),
         DeletedFiles: ({ serviceId, logPosition }) => {
           if (logPosition < 0) {
             this.deletedFilePositions.delete(serviceId);

@@ -13,6 +13,7 @@ import type { DigestExchange } from '../../divergence/digest-exchange.ts';
 import { divergenceError } from '../../divergence/divergence-error.ts';
 import type { PendingServiceMessage } from '../../state/pending-service-messages.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
+import type { MarkerLog, MarkerRequests } from '../base/marker-requests.ts';
 import { logEvent } from '../base/member-events.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { ServiceAcks } from '../base/service-acks.ts';
@@ -121,36 +122,27 @@ export class MemberPositions {
 /** Appends the entries that come from the leader itself: expired timers, and markers and messages from its services. */
 export class LeaderAppender {
   readonly #dependencies: SessionDependencies;
-  readonly #markers: ServiceLink['markerRequests'];
+  readonly #markers: MarkerRequests;
+  readonly #markerLog: MarkerLog;
 
-  constructor(dependencies: SessionDependencies, serviceLink: ServiceLink) {
+  constructor(dependencies: SessionDependencies, markers: MarkerRequests, oldestAppVersion: () => number) {
+    const { clusterClock, publisher } = dependencies;
     this.#dependencies = dependencies;
-    this.#markers = serviceLink.markerRequests;
+    this.#markers = markers;
+    this.#markerLog = {
+      oldestAppVersion,
+      append: (marker) => publisher.appendMinReaderMarker({ ...marker, timestamp: clusterClock.time() }) !== undefined,
+    };
   }
 
   poll(): number {
-    const { clusterClock, state } = this.#dependencies;
-    let count = this.#markers.size === 0 ? 0 : this.#appendMarkers();
+    const { clusterClock, state, view } = this.#dependencies;
+    let count = this.#markers.poll(view.leadershipTermId, this.#markerLog);
     count += state.timers.poll(clusterClock.time(), this.#appendTimer);
     for (const messages of state.serviceMessages) {
       count += messages.append(this.#appendMessage);
     }
     return count;
-  }
-
-  /** Drops the requests of earlier terms, because a service repeats its request in each term until it is applied. */
-  #appendMarkers(): number {
-    const { clusterClock, publisher, view } = this.#dependencies;
-    const { size } = this.#markers;
-    for (const [serviceId, marker] of this.#markers) {
-      if (
-        marker.leadershipTermId !== view.leadershipTermId ||
-        publisher.appendMinReaderMarker({ ...marker, timestamp: clusterClock.time() }) !== undefined
-      ) {
-        this.#markers.delete(serviceId);
-      }
-    }
-    return size - this.#markers.size;
   }
 
   readonly #appendTimer = (correlationId: bigint, timestamp: number): number | undefined => {

@@ -122,6 +122,18 @@ export class MemberChanges {
     return this.#membersWith(this.#states()) as ClusterMemberInfo[];
   }
 
+  /** The oldest app version among the members, or 0 while the version of a voter is unknown. Call it on a leader. */
+  get oldestAppVersion(): number {
+    const { config, membership } = this.#dependencies;
+    let oldest = config.appVersion;
+    for (const { id, role } of membership.configuration.members) {
+      if (id !== membership.memberId) {
+        oldest = Math.min(oldest, this.#builds.get(id)?.appVersion ?? (role === 'voter' ? 0 : oldest));
+      }
+    }
+    return oldest;
+  }
+
   /** Call it every few milliseconds. */
   poll(nowNs: number): void {
     this.#sendBuild(nowNs);

@@ -26,8 +26,8 @@ export interface MinReaderMarkerFields {
 }
 
 /**
- * A log entry: an earlier entry raised a service's minReaderVersion. The leader's service requests it with the same
- * message, and a snapshot contains it while it is pending.
+ * A log entry that records a service's minReaderVersion. The leader's service requests it with the same message, and a
+ * snapshot contains it while it is pending.
  *
  * @source aeron-cluster-codecs.xml template 1180
  */
@@ -89,7 +89,7 @@ export class MinReaderMarkerFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset + 8, value);
   }
 
-  /** End of the entry that raised the version. */
+  /** End of the entry that raised the version, or -1 for the baseline of a release. */
   get logPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset + 16);
   }
