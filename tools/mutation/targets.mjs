@@ -185,7 +185,7 @@ const record = withOwnTests(
       'changeWithOneSync',
       'poll',
       '#commitChange',
-      '#advance',
+      '#advanceChange',
       '#plan',
       '#interruptBackground',
       '#supersedeBackground',
@@ -228,7 +228,7 @@ const tokens = withOwnTests({
     '#verifyByProvider',
     'parseRevocations',
     'toVerifiedToken',
-    'isAmong',
+    'includesAddress',
   ],
 });
 

@@ -10,7 +10,7 @@ export { replayFields, replicationFields } from './client/control/replay-params.
 export { hashReplay } from './client/following/fingerprint.ts';
 export { canVerify, listCorruption, protectRecordings, verifyRecording } from './client/recording/integrity.ts';
 export { findActiveRecording } from './client/recording/recording-pos.ts';
-export { openReplay, type ReplayTarget, settled } from './client/replay/open-replay.ts';
+export { awaitDone, openReplay, type ReplayTarget } from './client/replay/open-replay.ts';
 export { stopReplay } from './client/replay/replay.ts';
 export { losslessChannel } from './common/lossless-channel.ts';
 export type { RecordingCorruption } from './common/recording-corruption.ts';

@@ -8,6 +8,6 @@ export { type NodeSources, SNAPSHOT_DEFAULTS, withNodeDefaults } from './launche
 export { serveNodeProbes } from './launcher/node-health.ts';
 export { nodeSettings } from './launcher/node-settings.ts';
 export { type NodeReporting, startNodeThread } from './launcher/node-thread.ts';
-export { closeInReverse, type Part, startRestartable } from './launcher/start-parts.ts';
+export { type Component, closeInReverse, startRestartable } from './launcher/start-parts.ts';
 export { enableEarlyOptimisation } from './launcher/v8-options.ts';
 export { ClusteredServiceContainer } from './service/service-container.ts';

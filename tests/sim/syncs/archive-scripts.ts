@@ -338,7 +338,7 @@ export const SEGMENT_SCRIPTS: readonly Script[] = [
 
   inModes(
     'a purge is atomic, and leaves no files',
-    { level0: ['pending-changes.ts #advance replaceFileInBackground'], protected: [] },
+    { level0: ['pending-changes.ts #advanceWrite replaceFileInBackground'], protected: [] },
     async (archive, cuts) => {
       await archive.add('aaaaaaaab');
       cuts.confirm('a{8}b');

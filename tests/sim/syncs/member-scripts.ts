@@ -120,7 +120,7 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
       'recording-log.ts storeTerm sync 2',
       'recording-log.ts truncate sync',
       'recording-log.ts sync syncData',
-      'member-files.ts #advance startSync',
+      'member-files.ts #advanceChange startSync',
     ],
     async run(cuts) {
       const { world, member } = watchMember(cuts);

@@ -144,7 +144,7 @@ class CborInput {
       case MajorType.BYTES:
         return decodeTaggedBytes(tag, this.#bytes(this.#length(MajorType.BYTES)));
       case MajorType.SIMPLE:
-        return this.#simple(kind);
+        return this.#readSimpleValue(kind);
       default:
         throw new MalformedRecordError(`unsupported field value: major=${this.#major}`);
     }
@@ -176,7 +176,7 @@ class CborInput {
     return Uint8Array.from(this.#buffer.subarray(this.#take(length), length));
   }
 
-  #simple(kind: string | undefined): LogValue {
+  #readSimpleValue(kind: string | undefined): LogValue {
     switch (this.#extra) {
       case TRUE:
       case FALSE:

@@ -111,10 +111,10 @@ export class ReaderThread {
   #execute(request: ReaderRequest): unknown {
     switch (request.kind) {
       case 'start-collecting':
-        this.#collecting().startCollecting(request.title);
+        this.#collectingWriter().startCollecting(request.title);
         return undefined;
       case 'set-collecting':
-        this.#collecting().isCollecting = request.isCollecting;
+        this.#collectingWriter().isCollecting = request.isCollecting;
         return undefined;
       case 'write-to-file':
         this.#dependencies.platform.files.write(request.path, Buffer.from(`${this.#lines().join('\n')}\n`));
@@ -122,30 +122,30 @@ export class ReaderThread {
       case 'lines':
         return this.#lines();
       case 'counts':
-        return this.#counting().counts;
+        return this.#countingWriter().counts;
       case 'reset':
-        this.#resettable().reset();
+        this.#resettableWriter().reset();
         return undefined;
     }
   }
 
   #lines(): string[] {
     const format = newLineFormat(this.#config, { catalogue: this.#catalogue, platform: this.#dependencies.platform });
-    const { title, events, missingCount } = this.#collecting();
+    const { title, events, missingCount } = this.#collectingWriter();
     const missing = missingCount === 0 ? '' : ` missing=${missingCount}`;
     return [`${title}: events=${events.length}${missing}`, ...events.map((event) => format.line(event))];
   }
 
-  #collecting(): CollectingWriter {
+  #collectingWriter(): CollectingWriter {
     return this.#writer instanceof CollectingWriter ? this.#writer : this.#throwWrongWriter('collecting');
   }
 
-  #counting(): CountingWriter {
+  #countingWriter(): CountingWriter {
     return this.#writer instanceof CountingWriter ? this.#writer : this.#throwWrongWriter('counting');
   }
 
-  #resettable(): CollectingWriter | CountingWriter {
-    return this.#writer instanceof CountingWriter ? this.#writer : this.#collecting();
+  #resettableWriter(): CollectingWriter | CountingWriter {
+    return this.#writer instanceof CountingWriter ? this.#writer : this.#collectingWriter();
   }
 
   #throwWrongWriter(expected: string): never {

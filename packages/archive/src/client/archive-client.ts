@@ -126,7 +126,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /** When the connection was lost. Set only if the loss was reported to the error handler. */
   #lostAtNs: number | undefined;
   #archiveId = -1n;
-  #closing: Promise<unknown> | undefined;
+  #closePromise: Promise<unknown> | undefined;
   #isClosed = false;
 
   private constructor(config: ArchiveClientConfig, aeron: Aeron) {
@@ -391,11 +391,11 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     const watched = this.#link.aeron.deliveries.closeTimeoutNs > 0 ? this.#publications.watched : [];
     const { recovering } = this.#publications;
     if (watched.length + recovering.length > 0) {
-      this.#closing ??= Promise.all([
+      this.#closePromise ??= Promise.all([
         ...watched.map((each) => this.#awaitEnd(each)),
         ...recovering.map((each) => each.finish()),
       ]);
-      await this.#closing;
+      await this.#closePromise;
     }
     this.#isClosed = true;
     this.#publications.close();
@@ -455,10 +455,15 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     return this.#positionWaits.isAwaited || this.#link.session?.isAwaited === true;
   }
 
-  #awaitPosition(stage: 'recorded' | 'durable', recordingId: number, position: number, options: PositionWaitOptions) {
+  #awaitPosition(
+    durability: 'recorded' | 'durable',
+    recordingId: number,
+    position: number,
+    options: PositionWaitOptions,
+  ) {
     const reached = rejectOnThrow(() => {
       checkPositionWait(recordingId, position, options);
-      return this.#publications.wait(stage, recordingId, position, options);
+      return this.#publications.wait(durability, recordingId, position, options);
     });
     return this.aeron.waitSchedule.yielder.settleFairly(reached);
   }

@@ -16,12 +16,14 @@ export interface Grant {
   readonly streamId: number | undefined;
 }
 
-const NAME = String.raw`[\w.@-]{1,40}|\(keyless\)`;
-const GRANT = new RegExp(String.raw`^(${NAME}):(read|change):(?:all|owner=(${NAME})|stream=(-?\d{1,10}))$`);
+const NAME_PATTERN = String.raw`[\w.@-]{1,40}|\(keyless\)`;
+const GRANT_PATTERN = new RegExp(
+  String.raw`^(${NAME_PATTERN}):(read|change):(?:all|owner=(${NAME_PATTERN})|stream=(-?\d{1,10}))$`,
+);
 
 /** @returns undefined if the string is not a grant. */
 export function parseGrant(text: string): Grant | undefined {
-  const [, keyName, permission, owner, stream] = GRANT.exec(text) ?? [];
+  const [, keyName, permission, owner, stream] = GRANT_PATTERN.exec(text) ?? [];
   const streamId = stream === undefined ? undefined : Number(stream);
   const isValid = keyName !== undefined && (streamId === undefined || streamId === (streamId | 0));
   return isValid ? { keyName, mayChange: permission === 'change', owner, streamId } : undefined;

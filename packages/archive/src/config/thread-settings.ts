@@ -11,7 +11,7 @@ import {
 
 const ARCHIVE_THREADING_MODES = ['DEDICATED', 'SHARED', 'INVOKER'] as const;
 
-const IDLE = 'aeron.archive.idle.strategy';
+const IDLE_STRATEGY_PROPERTY = 'aeron.archive.idle.strategy';
 const RECORDER_IDLE = 'aeron.archive.recorder.idle.strategy';
 const REPLAYER_IDLE = 'aeron.archive.replayer.idle.strategy';
 
@@ -36,8 +36,8 @@ export const threadSettings = settingsTable(
       default: 'classic',
       doc: 'Names of the threads: classic (archive-conductor) or new (aeron-ar-cnd).',
     }),
-    idleStrategy: idleStrategySetting(IDLE, 'wake', 'the conductor thread (or the shared thread)'),
-    idleStrategyInitArgs: idleStrategyArgsSetting(IDLE),
+    idleStrategy: idleStrategySetting(IDLE_STRATEGY_PROPERTY, 'wake', 'the conductor thread (or the shared thread)'),
+    idleStrategyInitArgs: idleStrategyArgsSetting(IDLE_STRATEGY_PROPERTY),
     recorderIdleStrategy: idleStrategySetting(RECORDER_IDLE, undefined, 'the recorder thread'),
     recorderIdleStrategyInitArgs: idleStrategyArgsSetting(RECORDER_IDLE),
     replayerIdleStrategy: idleStrategySetting(REPLAYER_IDLE, undefined, 'the replayer thread'),

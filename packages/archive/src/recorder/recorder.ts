@@ -135,13 +135,13 @@ export class Recorder implements Agent {
       }
     }
     for (const session of this.#sessions()) {
-      this.#end(session);
+      this.#endSession(session);
     }
     while (this.#pollCleanup() > 0) {
       // Finish the failed recordings before closing, because the conductor needs their stop positions.
     }
     for (const { sync } of this.#recordings.values()) {
-      this.#attempt(() => sync.close());
+      this.#runReportingErrors(() => sync.close());
     }
   }
 
@@ -203,7 +203,7 @@ export class Recorder implements Agent {
     recording.session?.publishPosition(nowNs);
     if (sync.isDone) {
       if (recording.session !== undefined) {
-        this.#end(recording.session);
+        this.#endSession(recording.session);
         workCount++;
       }
       this.#removeRecording(recording);
@@ -231,7 +231,7 @@ export class Recorder implements Agent {
       recording.isOver = true;
       this.#recordings.delete(recording.sync.recording.recordingId);
       recording.job.close();
-      this.#attempt(() => recording.sync.close());
+      this.#runReportingErrors(() => recording.sync.close());
     }
   }
 
@@ -270,7 +270,7 @@ export class Recorder implements Agent {
   #stop(session: RecordingSession): void {
     session.sync.onStopped();
     if (!session.awaitsSync) {
-      this.#end(session);
+      this.#endSession(session);
     }
   }
 
@@ -296,7 +296,7 @@ export class Recorder implements Agent {
     this.#queues.replies.send({ type: 'recordingStopped', recordingId, position, error });
   }
 
-  #end(session: RecordingSession): void {
+  #endSession(session: RecordingSession): void {
     const { recordingId, position, failure: error } = session;
     session.publishPosition(this.#dependencies.clock.nanoTime());
     const recording = this.#recordings.get(recordingId);
@@ -304,7 +304,7 @@ export class Recorder implements Agent {
       recording.session = undefined;
     }
     this.#warnIfFull(error);
-    this.#attempt(() => session.close());
+    this.#runReportingErrors(() => session.close());
     if (error === undefined) {
       this.#queues.replies.send({ type: 'recordingStopped', recordingId, position });
     } else {
@@ -364,7 +364,7 @@ export class Recorder implements Agent {
       this.#onError(toError(error));
     } else {
       session.failure ??= toArchiveFailure(error);
-      this.#end(session);
+      this.#endSession(session);
     }
   }
 
@@ -390,7 +390,7 @@ export class Recorder implements Agent {
     let segmentFile: string | undefined;
     for (let index = 0; index < sessions.length && segmentFile === undefined; index++) {
       const session = sessions[index] as RecordingSession;
-      this.#attempt(() => {
+      this.#runReportingErrors(() => {
         segmentFile = session.writer.restoreDeletedSegment();
         if (segmentFile !== undefined) {
           this.#warn({ kind: 'segmentRestored', recordingId: session.recordingId, segmentFile });
@@ -416,7 +416,7 @@ export class Recorder implements Agent {
   #watchSpace({ isLowOnSpace = false, hasWriteFailed = false }): void {
     const { config, files } = this.#dependencies;
     const thresholdBytes = config.lowStorageSpaceThreshold;
-    this.#attempt(() => {
+    this.#runReportingErrors(() => {
       const usableBytes = files.usableSpace(config.archiveDirectoryName);
       // Keep the low-space state until space is freed. `isLowOnSpace` alone is not enough, because it resets with each
       // new segment.
@@ -435,7 +435,7 @@ export class Recorder implements Agent {
   }
 
   /** Runs a step, and reports its error instead of throwing it. */
-  #attempt(step: () => void): void {
+  #runReportingErrors(step: () => void): void {
     try {
       step();
     } catch (error) {

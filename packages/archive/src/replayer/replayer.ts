@@ -65,7 +65,7 @@ export class Replayer implements Agent {
 
   onClose(): void {
     for (const session of this.#sessions.values()) {
-      this.#end(session);
+      this.#endSession(session);
     }
   }
 
@@ -81,7 +81,7 @@ export class Replayer implements Agent {
     } else if (command.type === 'stopReplay') {
       const session = this.#sessions.get(command.replaySessionId);
       if (session !== undefined) {
-        this.#end(session);
+        this.#endSession(session);
       }
     } else {
       for (const session of this.#sessions.values()) {
@@ -119,7 +119,7 @@ export class Replayer implements Agent {
         this.#queues.replies.send({ type: 'replayStarted', replaySessionId: session.replaySessionId });
       }
       if (session.state === 'ENDED') {
-        this.#end(session, session.failure);
+        this.#endSession(session, session.failure);
       } else if (session.state !== 'REPLAYING') {
         session.job.poll();
       } else if (session.job.deadlineNs === Number.POSITIVE_INFINITY) {
@@ -128,12 +128,12 @@ export class Replayer implements Agent {
       this.#dependencies.fileIo?.publish();
       return workCount;
     } catch (error) {
-      this.#end(session, { code: 'GENERIC', message: toError(error).message });
+      this.#endSession(session, { code: 'GENERIC', message: toError(error).message });
       return 1;
     }
   }
 
-  #end(session: ReplaySession, error?: ArchiveFailure): void {
+  #endSession(session: ReplaySession, error?: ArchiveFailure): void {
     const { replaySessionId, position, isComplete } = session;
     this.#sessions.delete(replaySessionId);
     session.job.close();

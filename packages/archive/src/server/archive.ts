@@ -27,14 +27,14 @@ export class Archive implements AsyncDisposable {
    * because the error also goes to `errorHandler`.
    */
   readonly closed: Promise<void>;
-  readonly #running: RunningArchive;
+  readonly #runningArchive: RunningArchive;
   #isClosed = false;
 
   private constructor(config: ArchiveConfig, running: RunningArchive) {
     this.config = config;
     this.archiveId = running.archiveId;
     this.closed = running.server.closed;
-    this.#running = running;
+    this.#runningArchive = running;
     const onEnd = (): void => {
       this.#isClosed = true;
     };
@@ -89,7 +89,7 @@ export class Archive implements AsyncDisposable {
    * @throws ConfigurationError in other modes.
    */
   get invoker(): AgentInvoker {
-    const { invoker } = this.#running;
+    const { invoker } = this.#runningArchive;
     if (invoker === undefined) {
       const { threadingMode } = this.config;
       throw new ConfigurationError(
@@ -101,7 +101,7 @@ export class Archive implements AsyncDisposable {
 
   /** Makes the open archive keep the process alive, which is the default. No effect in INVOKER mode. */
   ref(): this {
-    this.#running.server.setKeepAlive(true);
+    this.#runningArchive.server.setKeepAlive(true);
     return this;
   }
 
@@ -110,7 +110,7 @@ export class Archive implements AsyncDisposable {
    * repair its recordings.
    */
   unref(): this {
-    this.#running.server.setKeepAlive(false);
+    this.#runningArchive.server.setKeepAlive(false);
     return this;
   }
 
@@ -120,7 +120,7 @@ export class Archive implements AsyncDisposable {
    * @throws the error with which the archive has failed, as `closed` does.
    */
   close(): Promise<void> {
-    return this.#running.server.close();
+    return this.#runningArchive.server.close();
   }
 
   /** Like `close`, for `await using`. */

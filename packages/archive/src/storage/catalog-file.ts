@@ -321,40 +321,40 @@ export interface CatalogFilter {
   readonly isVisible?: (recording: { readonly streamId: number; readonly owner: string | undefined }) => boolean;
 }
 
-type Indexed = Pick<RecordingDescriptor, 'recordingId' | 'streamId' | 'sessionId' | 'originalChannel'>;
-type Row = Indexed & { readonly owner: string | undefined };
+type IndexedFields = Pick<RecordingDescriptor, 'recordingId' | 'streamId' | 'sessionId' | 'originalChannel'>;
+type IndexEntry = IndexedFields & { readonly owner: string | undefined };
 
 /** An index of the recordings, over all streams and by stream. All its lists are sorted by recording id. */
 export class CatalogIndex {
-  readonly #all: Row[] = [];
-  readonly #byStream = new Map<number, Row[]>();
+  readonly #allRows: IndexEntry[] = [];
+  readonly #byStream = new Map<number, IndexEntry[]>();
 
   get count(): number {
-    return this.#all.length;
+    return this.#allRows.length;
   }
 
   has(recordingId: number): boolean {
-    return findById(this.#all, recordingId) !== undefined;
+    return findById(this.#allRows, recordingId) !== undefined;
   }
 
   /** Adds a recording that is not yet in the index. */
-  add(recording: Indexed & Pick<RecordingDescriptor, 'sourceIdentity'>): void {
+  add(recording: IndexedFields & Pick<RecordingDescriptor, 'sourceIdentity'>): void {
     const { recordingId, streamId, sessionId, originalChannel } = recording;
     const row = { recordingId, streamId, sessionId, originalChannel, owner: ownerOf(recording) };
     const streamRows = this.#rowsOf(streamId);
     this.#byStream.set(streamId, streamRows);
-    for (const rows of [this.#all, streamRows]) {
+    for (const rows of [this.#allRows, streamRows]) {
       rows.splice(indexFrom(rows, recordingId), 0, row);
     }
   }
 
   remove(recordingId: number): void {
-    const row = findById(this.#all, recordingId);
+    const row = findById(this.#allRows, recordingId);
     if (row === undefined) {
       return;
     }
     const streamRows = this.#rowsOf(row.streamId);
-    for (const rows of [this.#all, streamRows]) {
+    for (const rows of [this.#allRows, streamRows]) {
       rows.splice(indexFrom(rows, recordingId), 1);
     }
     if (streamRows.length === 0) {
@@ -366,7 +366,7 @@ export class CatalogIndex {
   first(filter: CatalogFilter): number | undefined {
     const rows = this.#rowsOf(filter.streamId);
     let index = indexFrom(rows, filter.fromRecordingId ?? 0);
-    while (index < rows.length && !matches(rows[index] as Row, filter)) {
+    while (index < rows.length && !matches(rows[index] as IndexEntry, filter)) {
       index++;
     }
     return rows[index]?.recordingId;
@@ -377,13 +377,13 @@ export class CatalogIndex {
     return this.#rowsOf(filter.streamId).findLast((row) => matches(row, filter))?.recordingId;
   }
 
-  #rowsOf(streamId: number | undefined): Row[] {
-    return streamId === undefined ? this.#all : (this.#byStream.get(streamId) ?? []);
+  #rowsOf(streamId: number | undefined): IndexEntry[] {
+    return streamId === undefined ? this.#allRows : (this.#byStream.get(streamId) ?? []);
   }
 }
 
 function matches(
-  row: Row,
+  row: IndexEntry,
   { fromRecordingId = 0, sessionId = row.sessionId, channelFragment = '', isVisible }: CatalogFilter,
 ): boolean {
   return (
@@ -394,7 +394,7 @@ function matches(
   );
 }
 
-type WithId = Pick<Row, 'recordingId'>;
+type WithId = Pick<IndexEntry, 'recordingId'>;
 
 /** The item with this id, in a list that is sorted by id. */
 export function findById<Item extends WithId>(items: readonly Item[], recordingId: number): Item | undefined {

@@ -321,12 +321,14 @@ export class Catalog {
   /** Whether the catalog is large and at least half of its entries are DELETED. */
   get needsCompaction(): boolean {
     const { length } = this.#entries;
-    return length >= 2 * Math.max(MIN_DELETED_COUNT, this.#index.count) && this.#undeleted().length <= length / 2;
+    return (
+      length >= 2 * Math.max(MIN_DELETED_COUNT, this.#index.count) && this.#undeletedEntries().length <= length / 2
+    );
   }
 
   /** Removes DELETED entries. Their ids are not reused. @returns the number removed. */
   compact(): number {
-    const remaining = this.#undeleted();
+    const remaining = this.#undeletedEntries();
     const removedCount = this.#entries.length - remaining.length;
     if (removedCount > 0) {
       this.#rewrite(remaining);
@@ -339,7 +341,7 @@ export class Catalog {
     this.#file.close();
   }
 
-  #undeleted(): CatalogEntry[] {
+  #undeletedEntries(): CatalogEntry[] {
     return this.#entries.filter(({ offset }) => entryState(this.#file.content, offset) !== RecordingState.DELETED);
   }
 

@@ -75,7 +75,7 @@ export interface CommitFileContent {
 const FORMAT_HEADERS = encodeFormatHeaders(FORMATS.commitFile, FORMATS.commitFile);
 const SYNC_MARKER = storedCodec<SyncMarker>({ position: 'position', epoch: 'epoch', boot: 'boot' });
 
-const RECORD = storedCodec<CommitRecord>({
+const RECORD_CODEC = storedCodec<CommitRecord>({
   generation: 'generation',
   descriptor: [
     'descriptor',
@@ -122,7 +122,7 @@ export function listCommitFiles(files: Files, directory: string): number[] {
 
 /** Encodes a commit record as one line. A leading line break separates it from any torn line before it. */
 export function encodeCommitRecord(record: CommitRecord): Uint8Array {
-  const json = JSON.stringify(RECORD.encode(record), (_key, each) =>
+  const json = JSON.stringify(RECORD_CODEC.encode(record), (_key, each) =>
     typeof each === 'bigint' ? { bigint: String(each) } : each,
   );
   return Buffer.from(encodeLine(json));
@@ -149,7 +149,7 @@ export function readCommitFile(files: Files, directory: string, recordingId: num
   const path = commitFilePath(directory, recordingId);
   const content = Buffer.from(files.kind(path) === 'file' ? files.read(path) : []);
   checkFormatHeaders(content, path);
-  const record = lastIntactLine(RECORD, content.subarray(COMMIT_RECORDS_OFFSET));
+  const record = lastIntactLine(RECORD_CODEC, content.subarray(COMMIT_RECORDS_OFFSET));
   const head = content.subarray(0, SECTOR_LENGTH);
   return {
     syncMarker: lastIntactLine(SYNC_MARKER, head),

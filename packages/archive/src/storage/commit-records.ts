@@ -19,8 +19,8 @@ export class CommitRecords {
   readonly #directory: string;
   readonly #records = new Map<number, CommitRecord>();
   /** Records that were appended, and whose sync has not failed. */
-  readonly #written = new WeakSet<CommitRecord>();
-  readonly #durable = new WeakSet<CommitRecord>();
+  readonly #writtenRecords = new WeakSet<CommitRecord>();
+  readonly #durableRecords = new WeakSet<CommitRecord>();
   readonly #syncs = new WeakMap<CommitRecord, readonly FileSync[]>();
 
   constructor(files: Files, directory: string) {
@@ -39,7 +39,7 @@ export class CommitRecords {
   /** Adds a record that was read from its file. */
   load(record: CommitRecord): void {
     this.#records.set(record.descriptor.recordingId, record);
-    this.#durable.add(record);
+    this.#durableRecords.add(record);
   }
 
   /**
@@ -71,12 +71,12 @@ export class CommitRecords {
   /** Appends the record to its commit file, and blocks until it is on the disk. */
   store(record: CommitRecord, isDirectorySynced = false): void {
     this.#append(record);
-    this.#written.delete(record);
+    this.#writtenRecords.delete(record);
     syncFile(this.#files, commitFilePath(this.#directory, record.descriptor.recordingId));
     if (!isDirectorySynced) {
       this.#files.syncDirectory(this.#directory);
     }
-    this.#durable.add(record);
+    this.#durableRecords.add(record);
   }
 
   remove(recordingId: number): void {
@@ -92,14 +92,14 @@ export class CommitRecords {
    */
   pollDurable(recordingId: number): boolean {
     const record = this.get(recordingId);
-    if (record === undefined || this.#durable.has(record)) {
+    if (record === undefined || this.#durableRecords.has(record)) {
       return true;
     }
     const syncs = this.#syncs.get(record) ?? this.#startSyncs(record);
     const error = syncs.find(({ state }) => state === 'failed')?.error;
     if (error !== undefined) {
       this.#syncs.delete(record);
-      this.#written.delete(record);
+      this.#writtenRecords.delete(record);
       throw error;
     }
     return syncs.every(({ state }) => state === 'done');
@@ -112,13 +112,13 @@ export class CommitRecords {
     if (record === undefined || storedRecord?.generation === record.generation) {
       return false;
     }
-    const wasWritten = this.#written.has(record) || this.#durable.has(record);
+    const wasWritten = this.#writtenRecords.has(record) || this.#durableRecords.has(record);
     this.store(record);
     return wasWritten;
   }
 
   #startSyncs(record: CommitRecord): readonly FileSync[] {
-    if (!this.#written.has(record)) {
+    if (!this.#writtenRecords.has(record)) {
       this.#append(record);
     }
     const path = commitFilePath(this.#directory, record.descriptor.recordingId);
@@ -142,7 +142,7 @@ export class CommitRecords {
         } else {
           file.write(offset, line, 0, line.length);
         }
-        this.#written.add(record);
+        this.#writtenRecords.add(record);
       },
     );
   }

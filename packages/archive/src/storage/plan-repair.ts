@@ -58,12 +58,12 @@ const CORRUPTION_ROWS = {
     shortSegment && findCorruption(shortSegment.range, shortSegment.isLast ? 'corrupt' : 'intact'),
 } satisfies Record<string, (info: ProtectedInfo) => Corruption | undefined>;
 
-interface End {
+interface RecordingEndState {
   readonly row: keyof typeof END_ROWS;
   readonly stopPosition: number;
 }
 
-export interface UnprotectedPlan extends End {
+export interface UnprotectedPlan extends RecordingEndState {
   /**
    * The data from here to the stop position is written again and synced, because a killed archive has not synced it.
    */
@@ -74,7 +74,7 @@ export interface UnprotectedPlan extends End {
   readonly mayHaveTrailingData: boolean;
 }
 
-export interface ProtectedPlan extends End {
+export interface ProtectedPlan extends RecordingEndState {
   readonly corruptionRows: readonly (keyof typeof CORRUPTION_ROWS)[];
   readonly corruption: Corruption | undefined;
 }
@@ -122,11 +122,11 @@ export function planProtectedRepair(info: ProtectedInfo): ProtectedPlan {
   return { ...end, corruptionRows, corruption };
 }
 
-function decideEnd(info: RecordingInspection): End {
+function decideEnd(info: RecordingInspection): RecordingEndState {
   for (const [row, find] of Object.entries(END_ROWS)) {
     const stopPosition = find(info);
     if (stopPosition !== undefined) {
-      return { row, stopPosition } as End;
+      return { row, stopPosition } as RecordingEndState;
     }
   }
   assert(false, 'the last row always applies');
@@ -136,7 +136,7 @@ function decideEnd(info: RecordingInspection): End {
  * Asserts that a repair neither truncates acknowledged data nor makes a stopped recording longer. Old or corrupt files
  * can claim a position beyond the end of a stopped recording. In that case the whole recording must remain.
  */
-function assertNoDataLoss(info: CommonInfo, { row, stopPosition }: End, durablePosition: number): void {
+function assertNoDataLoss(info: CommonInfo, { row, stopPosition }: RecordingEndState, durablePosition: number): void {
   const oldStopPosition = wasActive(info) ? Number.POSITIVE_INFINITY : info.descriptor.stopPosition;
   const text = `row=${row} stopPosition=${stopPosition} oldStopPosition=${oldStopPosition} durablePosition=${durablePosition}`;
   assert(

@@ -59,7 +59,7 @@ export interface RetentionDeletion {
   readonly deletedBytes: number;
 }
 
-interface Part {
+interface SegmentCandidate {
   readonly recording: RetainedRecording;
   readonly index: number;
   readonly modifiedMs: number;
@@ -115,7 +115,7 @@ function toDeletion({ descriptor, segments }: RetainedRecording, count: number):
   return { recordingId, newStartPosition, basePositions, deletedBytes };
 }
 
-function deletableParts(recording: RetainedRecording): Part[] {
+function deletableParts(recording: RetainedRecording): SegmentCandidate[] {
   const { startPosition, stopPosition, segmentFileLength } = recording.descriptor;
   const end = stopPosition === NULL_POSITION ? Number.MAX_SAFE_INTEGER : stopPosition;
   return recording.segments.map(({ basePosition, modifiedMs }, index) => {

@@ -105,7 +105,7 @@ class Verifier {
       this.#context.print(problem, { recordingId, isValid: false, problem });
       const undo = `archive-tool ${this.#context.directory} mark-valid ${recordingId}`;
       const effect = `the recording is hidden from clients, and the compact command would delete it. To read its intact part, run: ${undo}`;
-      this.#change(recordingId, { state: RecordingState.INVALID }, effect);
+      this.#amend(recordingId, { state: RecordingState.INVALID }, effect);
       return false;
     }
     if (checksumStats?.isComplete === false) {
@@ -121,14 +121,14 @@ class Verifier {
     const computedValue = await this.#computeStopPosition(recording, checksum);
     if (computedValue !== stopPosition) {
       const effect = `the stop position now matches the segment files: stopPosition=${computedValue} oldStopPosition=${stopPosition}`;
-      this.#change(
+      this.#amend(
         recordingId,
         { stopPosition: computedValue, stopTimestamp: this.#context.platform.clock.epochMs() },
         effect,
       );
     }
     if (state === RecordingState.INVALID && this.#segments.has(recordingId)) {
-      this.#change(recordingId, { state: RecordingState.VALID }, 'the hidden recording is visible to clients again');
+      this.#amend(recordingId, { state: RecordingState.VALID }, 'the hidden recording is visible to clients again');
     }
     this.#context.print(`(recordingId=${recordingId}) OK`, { recordingId, isValid: true });
     return true;
@@ -236,7 +236,7 @@ class Verifier {
     return position;
   }
 
-  #change(recordingId: number, changes: Partial<RecordingDescriptor>, effect: string): void {
+  #amend(recordingId: number, changes: Partial<RecordingDescriptor>, effect: string): void {
     const checksum = this.#checksum;
     changeCatalog(
       this.#context,

@@ -96,7 +96,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   envelope: Envelope | undefined;
   readonly #dependencies: RequestQueueDependencies<Outgoing, Incoming>;
   readonly #calls: PendingCalls<QueuedRequest>;
-  readonly #unsent = new RequestList();
+  readonly #unsentRequests = new RequestList();
   readonly #sentWithPredicate = new RequestList();
   readonly #progress = new ResponseProgress();
   readonly #onResponse = (key: unknown, response: unknown): void => {
@@ -185,10 +185,10 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
       request.addedAtNs = this.#dependencies.clock.nanoTime();
       request.deadlineNs = request.addedAtNs + timeoutMs * NS_PER_MS;
       this.#calls.add(request);
-      this.#unsent.push(request);
-      if (itemLength === 0 && (this.#unsent.size === 1 || this.#isCollecting)) {
+      this.#unsentRequests.push(request);
+      if (itemLength === 0 && (this.#unsentRequests.size === 1 || this.#isCollecting)) {
         this.send();
-      } else if (this.#unsent.size === 1) {
+      } else if (this.#unsentRequests.size === 1) {
         this.#isCollecting = true;
         realTime.queueMicrotask(this.send);
       }
@@ -197,7 +197,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
 
   /** Whether any request is still waiting to be sent. */
   get hasUnsent(): boolean {
-    return this.#unsent.size > 0;
+    return this.#unsentRequests.size > 0;
   }
 
   /** Fails the expired requests, and sends the unsent ones. @returns how many requests were sent. */
@@ -229,7 +229,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
       if (
         request.isQuery &&
         !request.isLongPoll &&
-        request.list !== this.#unsent &&
+        request.list !== this.#unsentRequests &&
         waitedNs >= POISON_QUERY_AFTER_NS
       ) {
         const problem =
@@ -238,8 +238,8 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
           request,
           new AeronError('TIMEOUT', withFields`${problem}: waitedMs=${Math.round(waitedNs / NS_PER_MS)}`),
         );
-      } else if (request.idempotent || request.list === this.#unsent) {
-        this.#unsent.push(request);
+      } else if (request.idempotent || request.list === this.#unsentRequests) {
+        this.#unsentRequests.push(request);
       }
     }
   }
@@ -247,7 +247,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   onSessionLost(cause: Error, isClosedByService: boolean): void {
     const sessionLostError = (text: string) =>
       new AeronError('CLUSTER_SESSION_LOST', `${text}: ${cause.message}`, { cause });
-    const sent = this.#calls.all().filter(({ list }) => list !== this.#unsent);
+    const sent = this.#calls.all().filter(({ list }) => list !== this.#unsentRequests);
     const [oldest] = sent;
     if (isClosedByService && oldest !== undefined && ++oldest.closeCount === MAX_SESSION_CLOSES) {
       const advice = "the leader's error log shows whether the response is too large for the egress channel";
@@ -301,7 +301,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   readonly send = (): number => {
     let count = 0;
     this.#isCollecting = false;
-    for (let first = this.#unsent.first; first !== undefined; first = this.#unsent.first) {
+    for (let first = this.#unsentRequests.first; first !== undefined; first = this.#unsentRequests.first) {
       const requests = this.#nextBatch(first);
       try {
         const message =

@@ -138,7 +138,7 @@ export class Requester {
       const deadlineNs = this.#conductor.config.platform.clock.nanoTime() + timeoutMs * NS_PER_MS;
       const request = { key, timeoutMs, deadlineNs, signal, resolve, reject };
       if (isSent) {
-        this.#await(request);
+        this.#awaitResponse(request);
       } else {
         this.#sendLater(message, request).catch(reject);
       }
@@ -172,7 +172,7 @@ export class Requester {
       if (this.#pending.get(key) === undefined) {
         this.#unsentCount--;
         isSent = true;
-        this.#await(request);
+        this.#awaitResponse(request);
       }
       return BigInt(key);
     };
@@ -185,7 +185,7 @@ export class Requester {
     }
   }
 
-  #await(request: OutstandingRequest): void {
+  #awaitResponse(request: OutstandingRequest): void {
     this.#pending.add(request);
     this.#polling.setAwaited(true);
   }

@@ -89,7 +89,7 @@ class EventLoopRunner implements ConductorRunner {
    * instead if the application has chosen one, or if the driver can't wake its clients.
    */
   #idle({ idleStrategy, dependencies, platform }: ClientConfig, workCount: number): number {
-    const strategy = this.#strategy(idleStrategy);
+    const strategy = this.#chooseIdleStrategy(idleStrategy);
     const isUserStrategy = strategy === dependencies.idleStrategy || strategy === dependencies.awaitingIdleStrategy;
     if (workCount > 0 || isUserStrategy || !this.#agent.waitSchedule.canBeWoken) {
       return strategy.idle(workCount);
@@ -101,7 +101,7 @@ class EventLoopRunner implements ConductorRunner {
   }
 
   /** Returns the idle strategy to use, and keeps the process alive only while a command is awaited or after `ref()`. */
-  #strategy(idle: IdleStrategy): IdleStrategy {
+  #chooseIdleStrategy(idle: IdleStrategy): IdleStrategy {
     const isAwaited = this.#agent.commands.isAwaited;
     if (isAwaited !== this.#wasAwaited) {
       this.#setAwaited(isAwaited);

@@ -30,7 +30,7 @@ export class DeliveryTracker {
    * The publications whose delivery a close waits for. Those from `asyncAddPublication` and similar calls are excluded
    * by default, because they serve protocols with their own acknowledgements.
    */
-  readonly #tracked = new Set<Publication>();
+  readonly #trackedPublications = new Set<Publication>();
   readonly #activeDeliveries = new Set<Promise<void>>();
   /** Set when the client starts to close. */
   #closeDeadlineNs = Number.POSITIVE_INFINITY;
@@ -46,7 +46,7 @@ export class DeliveryTracker {
   /** Makes the client wait for this publication's delivery on close. */
   include(publication: Publication): void {
     if (this.closeTimeoutNs > 0 && !publication.isClosed) {
-      this.#tracked.add(publication);
+      this.#trackedPublications.add(publication);
       new Receipts(publication.logBuffers.metadata).isDeliveredAtClose = true;
     }
   }
@@ -99,7 +99,7 @@ export class DeliveryTracker {
    * @returns undefined if there is nothing to wait for.
    */
   awaitOffers(publication?: Publication): Promise<void> | undefined {
-    const offerChecks = (publication === undefined ? [...this.#tracked] : [publication])
+    const offerChecks = (publication === undefined ? [...this.#trackedPublications] : [publication])
       .filter((each) => each.hasPendingOffers && each.isConnected)
       .map((each) => each.markPendingOffers());
     if (publication === undefined) {
@@ -122,7 +122,7 @@ export class DeliveryTracker {
    * effect. The log stays mapped until the delivery has finished.
    */
   onClose(publication: Publication): void {
-    const wasIncluded = this.#tracked.delete(publication);
+    const wasIncluded = this.#trackedPublications.delete(publication);
     if (publication.failure !== undefined) {
       new Receipts(publication.logBuffers.metadata).isDeliveredAtClose = false;
     } else if (wasIncluded && !publication.isRevokeRequested) {
@@ -135,7 +135,7 @@ export class DeliveryTracker {
    * process, before it has sent everything.
    */
   readonly onProcessExit = (): void => {
-    for (const publication of this.#tracked) {
+    for (const publication of this.#trackedPublications) {
       this.#deliver(publication);
     }
   };
@@ -151,7 +151,7 @@ export class DeliveryTracker {
     const delivery = this.until(() => probe() !== 'pending').then(() => {
       const state = probe();
       if (state !== 'delivered') {
-        this.#tracked.delete(publication);
+        this.#trackedPublications.delete(publication);
         new Receipts(logBuffers.metadata).isDeliveredAtClose = false; // the driver need not wait again
         const details = this.#isDriverGone()
           ? 'driver=gone'

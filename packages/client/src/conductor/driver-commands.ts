@@ -155,7 +155,7 @@ export class DriverCommands {
       try {
         const correlationId = this.#write(name, fields);
         onSent?.(correlationId);
-        const response = this.#await(
+        const response = this.#awaitResponse(
           { correlationId, name, channel: channelOf(fields) },
           { deadlineNs, timeoutNs },
           signal,
@@ -231,7 +231,7 @@ export class DriverCommands {
     return Math.max(waiter.deadlineNs, isQueued ? this.#lastResponseNs + waiter.timeoutNs : 0);
   }
 
-  #await(
+  #awaitResponse(
     command: Pick<PendingCommand, 'correlationId' | 'name' | 'channel'>,
     limits: Pick<CommandWaiter, 'deadlineNs' | 'timeoutNs'>,
     signal: AbortSignal | undefined,

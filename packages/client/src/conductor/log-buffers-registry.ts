@@ -14,7 +14,7 @@ export class LogBuffersRegistry {
   readonly #config: ClientConfig;
   readonly #clientId: number;
   readonly #logs = new Map<number, LogBuffers>();
-  #lingering: LogBuffers[] = [];
+  #lingeringLogs: LogBuffers[] = [];
 
   constructor(config: ClientConfig, clientId: number) {
     this.#config = config;
@@ -45,15 +45,15 @@ export class LogBuffersRegistry {
     if (log.referenceCount === 0) {
       this.#logs.delete(id);
       log.lingerDeadlineNs = deadlineNs;
-      this.#lingering.push(log);
+      this.#lingeringLogs.push(log);
     }
   }
 
   /** Unmaps the logs whose linger deadline has passed, and returns their number. */
   unmapExpired(nowNs: number): number {
-    const expired = this.#lingering.filter((log) => nowNs > log.lingerDeadlineNs);
+    const expired = this.#lingeringLogs.filter((log) => nowNs > log.lingerDeadlineNs);
     if (expired.length > 0) {
-      this.#lingering = this.#lingering.filter((log) => !expired.includes(log));
+      this.#lingeringLogs = this.#lingeringLogs.filter((log) => !expired.includes(log));
       for (const log of expired) {
         log.close();
       }

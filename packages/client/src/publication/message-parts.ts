@@ -7,7 +7,7 @@ import { checkArgument, checkDuplicatePackage, Expect, INT32_MAX, throwInvalidAr
 import { DirectBufferVector } from './direct-buffer-vector.ts';
 import { MAX_UTF8_BYTES_PER_UNIT } from './message-encoder.ts';
 
-const LENGTH = Expect.integer(0, INT32_MAX);
+const EXPECT_LENGTH = Expect.integer(0, INT32_MAX);
 
 /** Converts each part into a `DirectBufferVector`. @throws AeronError INVALID_ARGUMENT for an unsupported part. */
 export function toVectors(parts: MessageParts): readonly DirectBufferVector[] {
@@ -65,8 +65,8 @@ export function checkBatch(messages: MessageParts, from: number): void {
 /** Throws INVALID_ARGUMENT unless `buffer` holds `count` messages starting at `offset`. */
 export function checkPacked(buffer: AtomicBuffer, offset: number, messageLength: number, count: number): void {
   checkAtomicBuffer(buffer);
-  checkArgument('messageLength', messageLength, LENGTH);
-  checkArgument('count', count, LENGTH);
+  checkArgument('messageLength', messageLength, EXPECT_LENGTH);
+  checkArgument('count', count, EXPECT_LENGTH);
   checkMessageRange(buffer.bytes, offset, messageLength * count);
 }
 
@@ -97,8 +97,8 @@ export function checkMessage(message: unknown): void {
 export function checkMessageAndRange(message: unknown, offset: number | undefined, length: number | undefined): void {
   checkMessage(message);
   if (offset !== undefined || length !== undefined) {
-    checkArgument('offset', offset, LENGTH);
-    checkArgument('length', length, LENGTH);
+    checkArgument('offset', offset, EXPECT_LENGTH);
+    checkArgument('length', length, EXPECT_LENGTH);
   }
 }
 

@@ -266,29 +266,29 @@ export class OfferQueue {
   #expire(nowNs: number): void {
     for (const entry of [...this.#entries]) {
       if (nowNs >= entry.deadlineNs) {
-        this.#fail(entry, this.#timeout(entry.lastResult));
+        this.#fail(entry, this.#timeoutError(entry.lastResult));
       } else {
         this.#deadlines.fireBy(entry.deadlineNs);
       }
     }
   }
 
-  #stream(): MessageText {
+  #describeStream(): MessageText {
     const { channel, streamId } = this.#publication;
     return withFields`channel=${channel} streamId=${streamId}`;
   }
 
-  #timeout(result: number): AeronError {
-    const details = withFields`lastResult=${errorString(result)} ${this.#stream()}`;
+  #timeoutError(result: number): AeronError {
+    const details = withFields`lastResult=${errorString(result)} ${this.#describeStream()}`;
     const causes = result === NOT_CONNECTED ? connectionAdvice(this.#publication.channel, 'publication') : '';
     return new AeronError('TIMEOUT', withFields`offer timed out: ${details}: ${offerAdvice(result)}${causes}`);
   }
 
   #finalError(result: number): Error {
     return result === MAX_POSITION_EXCEEDED
-      ? new AeronError('MAX_POSITION_EXCEEDED', withFields`publication at max position: ${this.#stream()}`)
+      ? new AeronError('MAX_POSITION_EXCEEDED', withFields`publication at max position: ${this.#describeStream()}`)
       : (this.failure ??
-          closedError(withFields`publication is closed: ${this.#stream()}`, this.#conductor.closeReason));
+          closedError(withFields`publication is closed: ${this.#describeStream()}`, this.#conductor.closeReason));
   }
 
   #fail(entry: Entry, reason: unknown): void {

@@ -106,7 +106,7 @@ export interface SimplePrincipal {
 export class SimpleAuthenticator implements Authenticator {
   readonly #principals: readonly SimplePrincipal[];
   /** The principal of each session whose credentials matched, until the session is authenticated. */
-  readonly #accepted = new Map<number, Uint8Array>();
+  readonly #acceptedPrincipals = new Map<number, Uint8Array>();
 
   /** @throws TypeError if a principal or its credentials are not a `Uint8Array`. */
   constructor(principals: readonly SimplePrincipal[]) {
@@ -122,18 +122,18 @@ export class SimpleAuthenticator implements Authenticator {
       constantTimeEquals(principal.encodedCredentials, encodedCredentials),
     );
     if (matches[0] === undefined) {
-      this.#accepted.delete(sessionId); // a restarted server reuses the ids of abandoned sessions
+      this.#acceptedPrincipals.delete(sessionId); // a restarted server reuses the ids of abandoned sessions
     } else {
-      this.#accepted.set(sessionId, matches[0].encodedPrincipal);
+      this.#acceptedPrincipals.set(sessionId, matches[0].encodedPrincipal);
     }
   }
 
   onConnectedSession(session: SessionProxy): void {
-    const principal = this.#accepted.get(session.sessionId);
+    const principal = this.#acceptedPrincipals.get(session.sessionId);
     if (principal === undefined) {
       session.reject();
     } else if (session.authenticate(principal)) {
-      this.#accepted.delete(session.sessionId);
+      this.#acceptedPrincipals.delete(session.sessionId);
     }
   }
 

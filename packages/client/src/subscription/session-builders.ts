@@ -8,7 +8,7 @@ export class SessionBuilders {
   readonly #bySessionId = new Map<number, BufferBuilder>();
   readonly #initialBufferLength: number;
   /** Caches the result of the last look-up, because the fragments of one session usually arrive consecutively. */
-  #last: BufferBuilder | undefined;
+  #lastBuilder: BufferBuilder | undefined;
   #lastSessionId = 0;
 
   constructor(initialBufferLength: number) {
@@ -16,11 +16,11 @@ export class SessionBuilders {
   }
 
   find(sessionId: number): BufferBuilder | undefined {
-    if (this.#last === undefined || sessionId !== this.#lastSessionId) {
-      this.#last = this.#bySessionId.get(sessionId);
+    if (this.#lastBuilder === undefined || sessionId !== this.#lastSessionId) {
+      this.#lastBuilder = this.#bySessionId.get(sessionId);
       this.#lastSessionId = sessionId;
     }
-    return this.#last;
+    return this.#lastBuilder;
   }
 
   findOrCreate(sessionId: number): BufferBuilder {
@@ -34,12 +34,12 @@ export class SessionBuilders {
 
   /** Removes a session's builder. Returns false if it had none. */
   remove(sessionId: number): boolean {
-    this.#last = undefined;
+    this.#lastBuilder = undefined;
     return this.#bySessionId.delete(sessionId);
   }
 
   clear(): void {
-    this.#last = undefined;
+    this.#lastBuilder = undefined;
     this.#bySessionId.clear();
   }
 }

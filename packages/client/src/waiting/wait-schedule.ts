@@ -288,7 +288,7 @@ export class WakeSource {
    * queues.
    */
   hasUnsignalledProducer = false;
-  readonly #sleeping: SleepingWaiter[] = [];
+  readonly #sleepingWaiters: SleepingWaiter[] = [];
   /** The job that owns this source's wait queues. Undefined while it has none. */
   #job: Job | undefined;
 
@@ -346,11 +346,11 @@ export class WakeSource {
 
   /** Wakes `waiter` with the next `notify`. */
   add(waiter: SleepingWaiter): void {
-    this.#sleeping.push(waiter);
+    this.#sleepingWaiters.push(waiter);
   }
 
   remove(waiter: SleepingWaiter): void {
-    const sleeping = this.#sleeping;
+    const sleeping = this.#sleepingWaiters;
     const index = sleeping.lastIndexOf(waiter);
     if (index >= 0) {
       // Shift by hand, because `copyWithin` is much slower, which matters when hundreds of clients wait.
@@ -373,8 +373,8 @@ export class WakeSource {
   #wakeSleeping(): void {
     this.version = (this.version + 1) & 0x3fffffff;
     // Iterate backwards, because each waiter removes itself from the list.
-    for (let i = this.#sleeping.length - 1; i >= 0; i--) {
-      this.#sleeping[i]?.wake();
+    for (let i = this.#sleepingWaiters.length - 1; i >= 0; i--) {
+      this.#sleepingWaiters[i]?.wake();
     }
   }
 
@@ -390,7 +390,7 @@ export class WakeSource {
     const job = this.waitSchedule.schedule.add({ doWork }, { stage: SOURCE_STAGE, startsIdle: true });
     // Read `canBeWoken` before arming. Both claim the wake pipe, but only `canBeWoken` also starts listening to the
     // pipe.
-    job.isWatching = this.#sleeping.length > 0 && this.waitSchedule.canBeWoken;
+    job.isWatching = this.#sleepingWaiters.length > 0 && this.waitSchedule.canBeWoken;
     this.#job = job;
     return job;
   }

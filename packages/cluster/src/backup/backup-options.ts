@@ -33,7 +33,7 @@ import {
 import { backupEndpoints } from '../config/address-check.ts';
 import { channelSettings } from '../config/channel-settings.ts';
 
-const ENDPOINT = /^[^\s|=]+:\d{1,5}$/;
+const ENDPOINT_PATTERN = /^[^\s|=]+:\d{1,5}$/;
 
 /** The backup options whose values are objects or functions. */
 export interface ClusterBackupDependencies extends Omit<ServerDependencies, 'environment' | 'signal'> {
@@ -125,13 +125,13 @@ export function withEndpoint(channel: string, endpoint: string): string {
 
 /** Validates the endpoints. @returns the catch-up endpoint. */
 function checkEndpoints(members: readonly string[], catchupEndpoint: string | undefined): string {
-  if (members.length === 0 || !members.every((endpoint) => ENDPOINT.test(endpoint))) {
+  if (members.length === 0 || !members.every((endpoint) => ENDPOINT_PATTERN.test(endpoint))) {
     throw new ConfigurationError(
       withFields`expected the consensus endpoints of the members as host:port,host:port: aeron.cluster.consensus.endpoints=${members}`,
     );
   }
   const endpoint = catchupEndpoint ?? (members.every(isLoopbackEndpoint) ? 'localhost:0' : '');
-  if (!ENDPOINT.test(endpoint)) {
+  if (!ENDPOINT_PATTERN.test(endpoint)) {
     throw new ConfigurationError(
       withFields`expected an address of this machine that the members can reach, such as backup-host:0: aeron.cluster.backup.catchup.endpoint=${endpoint}`,
     );

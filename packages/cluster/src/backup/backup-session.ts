@@ -6,7 +6,7 @@
  *     query ─▶ snapshots ─▶ start the log (once) ─▶ terms ─▶ follow the log ─▶ query …
  */
 
-import { losslessChannel, replayFields, settled, stopReplay } from '@aeron/archive/internal';
+import { awaitDone, losslessChannel, replayFields, stopReplay } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { addSubscription } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
@@ -296,7 +296,7 @@ class LiveLog {
     });
     const replay = source.archive.request('BoundedReplayRequest', fields, this.#requestListener);
     this.#undo.push(() => stopReplay(source.archive, replay));
-    yield* settled('START_REPLAY', replay);
+    yield* awaitDone('START_REPLAY', replay);
     this.recordingId = yield* recording.started();
     this.poll();
     return this.recordingId;

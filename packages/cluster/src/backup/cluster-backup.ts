@@ -51,7 +51,7 @@ import { BackupSession } from './backup-session.ts';
  * @source aeron-cluster/ClusterBackup
  */
 export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements AsyncDisposable {
-  #running!: RunningServer;
+  #runningServer!: RunningServer;
   #state: ClusterBackupState = 'BACKUP_QUERY';
   #logPosition = 0;
 
@@ -79,7 +79,7 @@ export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements 
     const server = await startChecked(new AddressCheck(plan.endpoints, plan.platform), plan.logger, () =>
       assembleBackup({ ...plan, platform }, backup.emit.bind(backup)),
     );
-    backup.#running = await runServer(server, platform, 'cooperative');
+    backup.#runningServer = await runServer(server, platform, 'cooperative');
     return backup;
   }
 
@@ -98,12 +98,12 @@ export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements 
    * promise causes no unhandled rejection.
    */
   get closed(): Promise<void> {
-    return this.#running.closed;
+    return this.#runningServer.closed;
   }
 
   /** Stops copying. Idempotent. @throws the error that made the backup fail, as `closed` does. */
   close(): Promise<void> {
-    return this.#running.close();
+    return this.#runningServer.close();
   }
 
   /** Like `close`, for `await using`. */

@@ -132,8 +132,8 @@ export class AeronCluster {
   readonly #listener: EgressListener;
   readonly #egress: EgressStream;
   readonly #newLeaderTimeoutNs: number;
-  readonly #shared: SharedSessionState;
-  readonly #known: ClusterMetadata;
+  readonly #sharedState: SharedSessionState;
+  readonly #clusterMetadata: ClusterMetadata;
   readonly #paths: OpenedSession['paths'];
   readonly #header = newSessionHeader();
   readonly #state = new StateMachine<AeronClusterState>('cluster session', STATES, 'CONNECTED');
@@ -164,9 +164,9 @@ export class AeronCluster {
     this.clusterSessionId = clusterSessionId;
     this.#correlationId = session.correlationId;
     this.#listener = listener;
-    this.#known = session.known;
+    this.#clusterMetadata = session.metadata;
     this.#paths = session.paths;
-    this.#shared = sharedStateOf(aeron, config);
+    this.#sharedState = sharedStateOf(aeron, config);
     this.#egress = new EgressStream(
       session.subscription,
       clusterSessionId,
@@ -425,7 +425,7 @@ export class AeronCluster {
     } else if (from === 'AWAIT_NEW_LEADER') {
       // Extend the deadline whenever the new leader contacts another session of this Aeron client, because the leader
       // contacts clients sequentially. Giving up early and reconnecting would make the leader open the streams twice.
-      this.#deadlineNs = Math.max(this.#deadlineNs, this.#shared.contactedNs + this.#newLeaderTimeoutNs);
+      this.#deadlineNs = Math.max(this.#deadlineNs, this.#sharedState.contactedNs + this.#newLeaderTimeoutNs);
       this.#broadcastKeepAlive();
     }
     if (from !== 'CLOSED' && this.config.platform.clock.nanoTime() >= this.#deadlineNs) {
@@ -541,18 +541,18 @@ export class AeronCluster {
       return;
     }
     // Ignore leaders of other incarnations: a cluster restored from a backup may also know this session.
-    if (this.#known.isForeign(leader.ingressEndpoints)) {
+    if (this.#clusterMetadata.isForeign(leader.ingressEndpoints)) {
       return;
     }
     const { clock } = this.config.platform;
     const announced = parseEndpoints(leader.ingressEndpoints).get(leader.leaderMemberId);
-    const endpoint = this.#known.ingressOf(announced, image.sourceIdentity);
+    const endpoint = this.#clusterMetadata.ingressOf(announced, image.sourceIdentity);
     this.#enter('AWAIT_NEW_LEADER_CONNECTION', clock.nanoTime() + this.config.settings.messageTimeoutNs);
-    this.#shared.contactedNs = clock.nanoTime();
+    this.#sharedState.contactedNs = clock.nanoTime();
     this.#egress.onLeaderReplaced(this.#egressImage);
     this.#egressImage = image;
     this.#leaderMemberId = leader.leaderMemberId;
-    this.#known.updateMembers(leader.ingressEndpoints);
+    this.#clusterMetadata.updateMembers(leader.ingressEndpoints);
     this.#paths.update();
     this.#header.leadershipTermId = leader.leadershipTermId;
     this.#ingress.close();
@@ -585,7 +585,7 @@ export class AeronCluster {
     const nowNs = this.config.platform.clock.nanoTime();
     if (nowNs >= this.#broadcastAtNs && this.config.channels.endpoints !== undefined && this.#tryBeBroadcaster(nowNs)) {
       this.#broadcastAtNs = nowNs + BROADCAST_INTERVAL_NS;
-      this.#members ??= new IngressMembers(this.aeron, this.#known.config);
+      this.#members ??= new IngressMembers(this.aeron, this.#clusterMetadata.config);
       const message = new SessionKeepAliveFlyweight().wrapAndApplyHeader(buffer, 0);
       message.set({ leadershipTermId: -1, clusterSessionId: this.clusterSessionId });
       this.#members.offerToAll(buffer, message.encodedLength);
@@ -597,11 +597,11 @@ export class AeronCluster {
    * sessions broadcast, their publications would overload the media driver.
    */
   #tryBeBroadcaster(nowNs: number): boolean {
-    const other = this.#shared.broadcaster ?? this;
+    const other = this.#sharedState.broadcaster ?? this;
     if (other !== this && other.#members !== undefined && nowNs < other.#broadcastAtNs + BROADCASTER_TIMEOUT_NS) {
       return false;
     }
-    this.#shared.broadcaster = this;
+    this.#sharedState.broadcaster = this;
     return true;
   }
 

@@ -64,7 +64,7 @@ export interface OpenedSession {
   /** @internal */
   readonly ingress: MemberIngress;
   /** @internal */
-  readonly known: ClusterMetadata;
+  readonly metadata: ClusterMetadata;
   /** @internal */
   readonly paths: EgressPaths;
   /** The cluster's leader heartbeat timeout, or -1 if the cluster's version does not send it. */
@@ -93,8 +93,8 @@ export class AsyncConnect {
   mayBlock = false;
   readonly #aeron: Aeron;
   readonly #config: ClusterClientConfig;
-  readonly #replaced: SessionName | undefined;
-  readonly #known: ClusterMetadata;
+  readonly #replacedSession: SessionName | undefined;
+  readonly #clusterMetadata: ClusterMetadata;
   readonly #members: IngressMembers;
   readonly #cancelSubscription: (() => void)[] = [];
   readonly #task: Task<OpenedSession, ConnectStep>;
@@ -118,7 +118,7 @@ export class AsyncConnect {
     replaced?: Pick<OpenedSession, 'clusterSessionId' | 'correlationId'>,
     likelyLeader?: string,
     /** @internal The cluster metadata from this client's earlier sessions. */
-    known?: ClusterMetadata,
+    metadata?: ClusterMetadata,
   ) {
     checkArgument('aeron', aeron, ExpectObject.aeron);
     checkArgument('config', config, ExpectObject.clientConfig);
@@ -128,12 +128,12 @@ export class AsyncConnect {
       Expect.optional(Expect.object('a session', 'clusterSessionId', 'correlationId')),
     );
     checkArgument('likelyLeader', likelyLeader, Expect.optional(Expect.text));
-    this.#known = known ?? new ClusterMetadata(config);
-    this.#replaced = replaced;
+    this.#clusterMetadata = metadata ?? new ClusterMetadata(config);
+    this.#replacedSession = replaced;
     this.#aeron = aeron;
     this.#config = config;
     this.#recordMilestone(this.#step);
-    this.#members = new IngressMembers(aeron, this.#known.config, likelyLeader);
+    this.#members = new IngressMembers(aeron, this.#clusterMetadata.config, likelyLeader);
     this.#task = this.#run();
   }
 
@@ -196,11 +196,11 @@ export class AsyncConnect {
     const subscription = yield* this.#subscribe();
     const egress = yield* until('ADD_EGRESS_SUBSCRIPTION', () => subscription.tryResolveChannelEndpointPort());
     const responses = new ResponseReader(subscription);
-    const paths = new EgressPaths(subscription, this.#known);
+    const paths = new EgressPaths(subscription, this.#clusterMetadata);
     let response: Response | undefined;
     for (;;) {
       paths.update();
-      const reportedIncarnation = this.#known.requiredIncarnationId !== undefined;
+      const reportedIncarnation = this.#clusterMetadata.requiredIncarnationId !== undefined;
       response = response?.challenge
         ? yield* this.#respondToChallenge(response.member, response.challenge, responses)
         : yield* this.#requestSession(responseChannelOf(egress), responses);
@@ -208,19 +208,19 @@ export class AsyncConnect {
         continue; // CLOSED comes from a member that takes part in an election, or whose first response was lost
       }
       const { event, image, leaderHeartbeatTimeoutNs, member } = response;
-      const known = this.#known;
+      const metadata = this.#clusterMetadata;
       if (event.code === 'REDIRECT') {
-        const mayFollow = known.onRedirect(member.ingress.endpoint, event.detail);
+        const mayFollow = metadata.onRedirect(member.ingress.endpoint, event.detail);
         // Retry if the request was redirected only because the request named another incarnation. Standbys send such
         // redirects too, so this redirect does not prove that its sender is a voter (see `isFromVoter`).
-        if (!mayFollow || (reportedIncarnation && known.isForeign(event.detail))) {
+        if (!mayFollow || (reportedIncarnation && metadata.isForeign(event.detail))) {
           yield* this.#pause(mayFollow ? 0 : FOREIGN_RETRY_DELAY_NS);
           continue;
         }
       } else if (reportedIncarnation) {
         // The member belongs to the client's incarnation, because any other member would have responded with a
         // redirect.
-        known.onMemberContact(member.ingress.endpoint);
+        metadata.onMemberContact(member.ingress.endpoint);
       }
       // Only a voter sends a redirect or opens an ordinary session. A Java leader opens an ordinary session even if the
       // client requested a read-only standby session, because Java Aeron does not support those.
@@ -232,9 +232,9 @@ export class AsyncConnect {
       switch (event.code) {
         case 'OK':
           this.#members.close(member.ingress);
-          known.onOpened(event.detail, member.ingress.endpoint);
+          metadata.onOpened(event.detail, member.ingress.endpoint);
           paths.update();
-          return { ...event, subscription, image, ingress: member.ingress, known, paths, leaderHeartbeatTimeoutNs };
+          return { ...event, subscription, image, ingress: member.ingress, metadata, paths, leaderHeartbeatTimeoutNs };
         case 'REDIRECT':
           this.#recordMilestone('REDIRECT');
           this.#members.redirect(event.detail, event.leaderMemberId);
@@ -271,8 +271,8 @@ export class AsyncConnect {
     }
     // A retried request keeps its correlation id, so that the member recognises a request that it is still working on.
     const correlationId = responses.pendingIdOf(member) ?? newSessionSecret(this.#config.platform.host, this.mayBlock);
-    const incarnationId = this.#known.requiredIncarnationId;
-    const request = { correlationId, responseChannel, replaced: this.#replaced, incarnationId };
+    const incarnationId = this.#clusterMetadata.requiredIncarnationId;
+    const request = { correlationId, responseChannel, replaced: this.#replacedSession, incarnationId };
     responses.expect(correlationId, member);
     const offer = (): number => offerConnectRequest(member.publication, this.#config, request);
     return yield* this.#exchange(['SEND_CONNECT_REQUEST', 'AWAIT_CONNECT_RESPONSE'], member, offer, responses);
@@ -331,7 +331,7 @@ export class AsyncConnect {
     const { settings, channels } = this.#config;
     const details = joinMessages([
       withFields`step=${this.#step} messageTimeoutMs=${settings.messageTimeoutNs / NS_PER_MS} ingress=${this.#members}`,
-      withFields`ingressStreamId=${settings.ingressStreamId} egressChannel=${responseChannelOf(channels.egress)}${channelAdvice(channels)}${this.#known.foreignMembersText}`,
+      withFields`ingressStreamId=${settings.ingressStreamId} egressChannel=${responseChannelOf(channels.egress)}${channelAdvice(channels)}${this.#clusterMetadata.foreignMembersText}`,
     ]);
     const error = new AeronError(
       'TIMEOUT',
@@ -357,12 +357,12 @@ class ResponseReader {
     this.#subscription = subscription;
     const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, Image>(CLUSTER_SCHEMA, {
       SessionEvent: (message, image) => {
-        const member = this.#take(message.correlationId);
+        const member = this.#takePendingRequest(message.correlationId);
         const { leaderHeartbeatTimeoutNs } = message;
         this.#response = member && { member, event: sessionEventOf(message), image, leaderHeartbeatTimeoutNs };
       },
       Challenge: ({ clusterSessionId, correlationId, encodedChallenge }) => {
-        const member = this.#take(correlationId);
+        const member = this.#takePendingRequest(correlationId);
         const challenge = { clusterSessionId, encodedChallenge: encodedChallenge.slice() };
         this.#response = member && { member, challenge };
       },
@@ -401,7 +401,7 @@ class ResponseReader {
   }
 
   /** Removes a pending request and returns its member, or undefined if the request's publication has since closed. */
-  #take(correlationId: number | bigint): ConnectedMember | undefined {
+  #takePendingRequest(correlationId: number | bigint): ConnectedMember | undefined {
     const member = this.#pending.get(correlationId);
     this.#pending.delete(correlationId);
     return member?.ingress.isClosed ? undefined : member;

@@ -39,7 +39,7 @@ import type { ClusterMessage } from './egress-stream.ts';
 
 const CONNECT_OPTIONS = { signal: Expect.signal, connectTimeoutMs: Expect.timeout, correlationIdOf: Expect.function };
 const REQUEST_OPTIONS = { ...WAIT_OPTIONS, idempotent: Expect.boolean, onSent: Expect.function };
-const MATCH = Expect.either(Expect.int64, Expect.text, Expect.function);
+const EXPECT_MATCH = Expect.either(Expect.int64, Expect.text, Expect.function);
 const ID_OR_ADDRESS = Expect.either(Expect.integer(0, INT32_MAX), Expect.name);
 
 /**
@@ -52,7 +52,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /** The internal API for higher layers. @internal */
   readonly hooks: ClientHooks;
   readonly #poller: ClientPoller;
-  #closing: Promise<void> | undefined;
+  #closePromise: Promise<void> | undefined;
 
   private constructor(
     config: ClusterClientConfig,
@@ -117,7 +117,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * members.
    */
   get incarnationId(): string | undefined {
-    return this.#poller.link.known.incarnationId;
+    return this.#poller.link.metadata.incarnationId;
   }
 
   /** Whether the leader accepts messages. */
@@ -216,7 +216,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     isQuery: boolean,
   ): Promise<ClusterMessage> {
     checkMessage(message);
-    checkArgument('match', match, MATCH);
+    checkArgument('match', match, EXPECT_MATCH);
     checkOptions<ClusterWaitOptions>('options', options, isQuery ? WAIT_OPTIONS : REQUEST_OPTIONS);
     const {
       signal,
@@ -290,7 +290,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   ): Promise<ClusterMemberInfo> {
     checkArgument('address', address, Expect.name);
     checkOptions('options', options, { ...WAIT_OPTIONS, standby: Expect.boolean });
-    return await this.#change(
+    return await this.#changeMembership(
       { action: options.standby ? 'addStandby' : 'add', target: address, address: '' },
       options,
     );
@@ -300,7 +300,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   async promoteMember(idOrAddress: number | string, options: ClusterWaitOptions = {}): Promise<ClusterMemberInfo> {
     checkArgument('idOrAddress', idOrAddress, ID_OR_ADDRESS);
     checkOptions('options', options, WAIT_OPTIONS);
-    return await this.#change({ action: 'promote', target: String(idOrAddress), address: '' }, options);
+    return await this.#changeMembership({ action: 'promote', target: String(idOrAddress), address: '' }, options);
   }
 
   /** Changes a member's address. If the member still runs at the old one, it stops. @throws as `addMember`. */
@@ -312,7 +312,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     checkArgument('idOrAddress', idOrAddress, ID_OR_ADDRESS);
     checkArgument('address', address, Expect.name);
     checkOptions('options', options, WAIT_OPTIONS);
-    return await this.#change({ action: 'move', target: String(idOrAddress), address }, options);
+    return await this.#changeMembership({ action: 'move', target: String(idOrAddress), address }, options);
   }
 
   /** Removes a member, which then stops. @throws as `addMember`, also if the cluster has no such member. */
@@ -322,7 +322,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     await this.#poller.adminRequests.remove(String(idOrAddress), options);
   }
 
-  async #change(request: MemberRequest, options: ClusterWaitOptions): Promise<ClusterMemberInfo> {
+  async #changeMembership(request: MemberRequest, options: ClusterWaitOptions): Promise<ClusterMemberInfo> {
     const { memberId, members } = await this.#poller.adminRequests.members(request, options);
     return members.find(({ id }) => id === memberId) as ClusterMemberInfo;
   }
@@ -346,8 +346,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * than `closeTimeoutNs` of the Aeron client, the error handler gets NOT_DELIVERED. It never rejects.
    */
   close(): Promise<void> {
-    this.#closing ??= this.#poller.close();
-    return this.#closing;
+    this.#closePromise ??= this.#poller.close();
+    return this.#closePromise;
   }
 
   /** Like `close`, for `await using`. */

@@ -79,7 +79,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   leaderSeenNs = 0;
   /** Whether the last poll left the session without a leader. Then nothing can be sent until a message arrives. */
   awaitsLeader = false;
-  readonly known: ClusterMetadata;
+  readonly metadata: ClusterMetadata;
   readonly #config: ClusterClientConfig;
   readonly #listener: ClusterLinkListener;
   readonly #closed = new AbortController();
@@ -98,7 +98,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
 
   constructor(aeron: Aeron, config: ClusterClientConfig, listener: ClusterLinkListener, permit: ConnectPermit) {
     super(aeron, config);
-    this.known = new ClusterMetadata(config);
+    this.metadata = new ClusterMetadata(config);
     this.#permit = permit;
     this.#config = config;
     this.#listener = {
@@ -119,11 +119,11 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
 
   /** The maximum message length that fits both the log and this client's ingress. Undefined while unknown. */
   get maxMessageLength(): number | undefined {
-    const { known, session } = this;
+    const { metadata, session } = this;
     const publicationLimit = session?.ingressPublication?.maxMessageLength;
-    return known.maxMessageLength === undefined || publicationLimit === undefined
+    return metadata.maxMessageLength === undefined || publicationLimit === undefined
       ? undefined
-      : Math.min(known.maxMessageLength, publicationLimit) - SESSION_HEADER_LENGTH;
+      : Math.min(metadata.maxMessageLength, publicationLimit) - SESSION_HEADER_LENGTH;
   }
 
   /** Offers a message, which also counts as a keep-alive. @returns as `Publication.offer`. */
@@ -241,7 +241,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
 
   protected startAttempt(): AsyncConnect {
     const leaderEndpoint = this.#permit?.leaderEndpoint;
-    const attempt = new AsyncConnect(this.aeron, this.#config, this.#lastSession, leaderEndpoint, this.known);
+    const attempt = new AsyncConnect(this.aeron, this.#config, this.#lastSession, leaderEndpoint, this.metadata);
     attempt.mayBlock = this.#config.settings.isIngressExclusive;
     attempt.onTimeout = (error) => {
       this.#permit?.onTimeout();
@@ -259,7 +259,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     this.#lastSentNs = nowNs;
     this.#session = new AeronCluster(this.aeron, this.#config, this.#listener, opened);
     const lastIncarnationId = this.#lastIncarnationId;
-    const { incarnationId } = this.known;
+    const { incarnationId } = this.metadata;
     this.#lastIncarnationId = incarnationId;
     if (lastIncarnationId !== undefined && incarnationId !== lastIncarnationId) {
       this.#listener.onIncarnationChanged(incarnationChangedError(incarnationId, lastIncarnationId));

@@ -29,7 +29,7 @@ export class ClusterMetadata {
   maxMessageLength: number | undefined;
   readonly #config: ClusterClientConfig;
   /** The ingress endpoints that the cluster last reported. */
-  #discovered: readonly string[] = [];
+  #discoveredEndpoints: readonly string[] = [];
   /** The incarnation id of each member of another incarnation that responded since the last session, by endpoint. */
   readonly #foreignMembers = new Map<string | undefined, string>();
   /** The time since which only members of other incarnations have responded. */
@@ -48,14 +48,14 @@ export class ClusterMetadata {
     if (channels.endpoints === undefined || settings.readFromStandby) {
       return this.#config;
     }
-    const all = new Set([...this.#discovered, ...channels.endpoints.values()]);
+    const all = new Set([...this.#discoveredEndpoints, ...channels.endpoints.values()]);
     return { ...this.#config, channels: { ...channels, endpoints: new Map([...all].entries()) } };
   }
 
   /** The reply endpoints of all known members, by ingress endpoint. Empty if `replyEndpoints` is not configured. */
   get replyEndpoints(): ReadonlyMap<string, string> {
     const configured = this.#config.channels.replyEndpoints;
-    const discovered = configured.size === 0 || this.#config.settings.readFromStandby ? [] : this.#discovered;
+    const discovered = configured.size === 0 || this.#config.settings.readFromStandby ? [] : this.#discoveredEndpoints;
     const others = discovered.filter((ingress) => !configured.has(ingress));
     return new Map([
       ...configured,
@@ -136,10 +136,10 @@ export class ClusterMetadata {
     this.#foreignMembers.clear();
     this.#foreignOnlySinceNs = Number.POSITIVE_INFINITY;
     this.updateMembers(clusterInfo);
-    if (this.#discovered.length === 1 && this.#config.channels.replyEndpoints.has(endpoint)) {
+    if (this.#discoveredEndpoints.length === 1 && this.#config.channels.replyEndpoints.has(endpoint)) {
       // In a single-member cluster, keep only the configured address. The address that the member announces may be
       // unreachable from here.
-      this.#discovered = [];
+      this.#discoveredEndpoints = [];
     }
   }
 
@@ -149,7 +149,7 @@ export class ClusterMetadata {
    */
   updateMembers(clusterInfo: string): void {
     const endpoints = [...parseEndpoints(clusterInfo).values()];
-    this.#discovered = endpoints.length > 0 ? endpoints : this.#discovered;
+    this.#discoveredEndpoints = endpoints.length > 0 ? endpoints : this.#discoveredEndpoints;
   }
 }
 

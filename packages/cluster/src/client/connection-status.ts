@@ -85,7 +85,7 @@ export class ConnectionStatus {
       const reason = this.connectError ?? this.#lossReason;
       return isAeronError(this.connectError, 'TIMEOUT')
         ? `; ${reason?.message}`
-        : withFields`; there is no session: ${reason?.message}${this.#link.known.foreignMembersText}`;
+        : withFields`; there is no session: ${reason?.message}${this.#link.metadata.foreignMembersText}`;
     }
     return this.isConnected ? '' : '; the client is waiting for a new leader';
   }

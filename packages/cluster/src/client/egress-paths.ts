@@ -22,18 +22,18 @@ export function newEgressChannel({ channels, platform }: ClusterClientConfig): s
 
 export class EgressPaths {
   readonly #subscription: Subscription;
-  readonly #known: ClusterMetadata;
+  readonly #clusterMetadata: ClusterMetadata;
   #targets: ReadonlySet<string> = new Set();
 
   constructor(subscription: Subscription, known: ClusterMetadata) {
     this.#subscription = subscription;
-    this.#known = known;
+    this.#clusterMetadata = known;
   }
 
   /** Opens and closes paths to match the known members. Call it when the client may have discovered other members. */
   update(): void {
     const before = this.#targets;
-    this.#targets = new Set(this.#known.replyEndpoints.values());
+    this.#targets = new Set(this.#clusterMetadata.replyEndpoints.values());
     for (const target of new Set([...before, ...this.#targets])) {
       const channel = `aeron:udp?path-to=${target}`;
       if (!before.has(target)) {
@@ -51,7 +51,7 @@ export class EgressPaths {
   readonly #onError = (error: unknown): void => {
     const isUnsupported = error instanceof RegistrationError && error.errorCodeValue === ErrorCode.INVALID_CHANNEL;
     if (!isUnsupported && !this.#subscription.isClosed) {
-      this.#known.config.errorHandler(toError(error));
+      this.#clusterMetadata.config.errorHandler(toError(error));
     }
   };
 }

@@ -7,11 +7,11 @@
 /** Endpoints by member id, in the order of the list. */
 export type IngressEndpoints = ReadonlyMap<number, string>;
 
-const ENTRY = /^(\d+)=([^,=]+:\d+)$/;
+const ENTRY_PATTERN = /^(\d+)=([^,=]+:\d+)$/;
 
 /** @returns a description of what is wrong with the list, or undefined if it is valid. */
 export function endpointsProblem(list: string): string | undefined {
-  const malformed = list.split(',').find((entry) => !ENTRY.test(entry.trim()));
+  const malformed = list.split(',').find((entry) => !ENTRY_PATTERN.test(entry.trim()));
   return malformed === undefined ? undefined : `expected a list such as 0=host:port,1=host:port, found "${malformed}"`;
 }
 
@@ -19,7 +19,7 @@ export function endpointsProblem(list: string): string | undefined {
 export function parseEndpoints(list: string): IngressEndpoints {
   const endpoints = new Map<number, string>();
   for (const entry of list.split(',')) {
-    const [, memberId, endpoint] = ENTRY.exec(entry.trim()) ?? [];
+    const [, memberId, endpoint] = ENTRY_PATTERN.exec(entry.trim()) ?? [];
     if (memberId !== undefined && endpoint !== undefined) {
       endpoints.set(Number(memberId), endpoint);
     }

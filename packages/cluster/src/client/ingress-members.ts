@@ -46,9 +46,9 @@ export class IngressMembers {
    * unreachable or belong to another cluster. So the client first tries the configured members, one of which may be the
    * leader.
    */
-  #announced: { readonly endpoint: string; readonly untilNs: number } | undefined;
+  #announcedLeader: { readonly endpoint: string; readonly untilNs: number } | undefined;
   /** The members that were tried since the client last followed a redirect. */
-  readonly #attempted = new Set<Candidate>();
+  readonly #attemptedCandidates = new Set<Candidate>();
   /** The endpoints to connect to only if the likely leader fails. */
   #spareEndpoints: string[] = [];
 
@@ -61,7 +61,7 @@ export class IngressMembers {
     } else {
       this.#candidates = [];
       this.#spareEndpoints = [...(endpoints?.values() ?? [])];
-      this.#prefer(likelyLeader);
+      this.#preferEndpoint(likelyLeader);
     }
   }
 
@@ -70,7 +70,7 @@ export class IngressMembers {
     const times = this.#candidates.map(({ ingress, renewAtNs }) =>
       Math.min(ingress.nextPollNs, renewAtNs === IMMEDIATELY ? Number.POSITIVE_INFINITY : renewAtNs),
     );
-    return Math.min(this.#announced?.untilNs ?? this.#redirectEndNs, ...times);
+    return Math.min(this.#announcedLeader?.untilNs ?? this.#redirectEndNs, ...times);
   }
 
   /** Returns the next connected member, if any, and moves it to the end of the queue (round-robin). */
@@ -81,16 +81,16 @@ export class IngressMembers {
     }
     if (this.#leader === undefined) {
       for (const endpoint of this.#spareEndpoints.splice(0)) {
-        this.#include(endpoint);
+        this.#includeEndpoint(endpoint);
       }
     }
     const connected = this.#candidates.filter((candidate) => this.#poll(candidate, nowNs));
-    const chosen = this.#choose(connected, nowNs);
+    const chosen = this.#chooseCandidate(connected, nowNs);
     const publication = chosen?.ingress.poll();
     if (chosen === undefined || publication === undefined) {
       return undefined;
     }
-    this.#attempted.add(chosen);
+    this.#attemptedCandidates.add(chosen);
     this.#endRedirect();
     this.#candidates = [...this.#candidates.filter((candidate) => candidate !== chosen), chosen];
     return { ingress: chosen.ingress, publication };
@@ -115,15 +115,15 @@ export class IngressMembers {
     const configured = this.#config.channels.replyEndpoints;
     if (endpoint !== undefined && configured.size > 0 && !configured.has(endpoint)) {
       this.#endRedirect();
-      this.#announced = { endpoint, untilNs: this.#config.platform.clock.nanoTime() + CONFIGURED_GRACE_NS };
+      this.#announcedLeader = { endpoint, untilNs: this.#config.platform.clock.nanoTime() + CONFIGURED_GRACE_NS };
       return;
     }
     if (endpoint !== undefined) {
-      this.#prefer(endpoint);
+      this.#preferEndpoint(endpoint);
       return;
     }
     for (const each of all.values()) {
-      this.#include(each);
+      this.#includeEndpoint(each);
     }
   }
 
@@ -144,16 +144,16 @@ export class IngressMembers {
     return texts.join(', ');
   }
 
-  #choose(connected: readonly Candidate[], nowNs: number): Candidate | undefined {
-    if (this.#announced !== undefined) {
+  #chooseCandidate(connected: readonly Candidate[], nowNs: number): Candidate | undefined {
+    if (this.#announcedLeader !== undefined) {
       const configured = this.#config.channels.replyEndpoints;
       const isUntried = (each: Candidate): boolean =>
-        configured.has(each.ingress.endpoint ?? '') && !this.#attempted.has(each);
+        configured.has(each.ingress.endpoint ?? '') && !this.#attemptedCandidates.has(each);
       const next = connected.find(isUntried);
-      if (next !== undefined || (nowNs < this.#announced.untilNs && this.#candidates.some(isUntried))) {
+      if (next !== undefined || (nowNs < this.#announcedLeader.untilNs && this.#candidates.some(isUntried))) {
         return next;
       }
-      this.#prefer(this.#announced.endpoint);
+      this.#preferEndpoint(this.#announcedLeader.endpoint);
     }
     return connected.find((candidate) => candidate === (this.#leader ?? candidate));
   }
@@ -171,10 +171,10 @@ export class IngressMembers {
     return false;
   }
 
-  #prefer(endpoint: string): void {
-    this.#announced = undefined;
-    this.#attempted.clear();
-    this.#leader = this.#include(endpoint);
+  #preferEndpoint(endpoint: string): void {
+    this.#announcedLeader = undefined;
+    this.#attemptedCandidates.clear();
+    this.#leader = this.#includeEndpoint(endpoint);
     this.#redirectEndNs = this.#config.platform.clock.nanoTime() + REDIRECT_TIMEOUT_NS;
   }
 
@@ -183,7 +183,7 @@ export class IngressMembers {
     this.#redirectEndNs = Number.POSITIVE_INFINITY;
   }
 
-  #include(endpoint: string): Candidate {
+  #includeEndpoint(endpoint: string): Candidate {
     const candidate = this.#candidates.find(({ ingress }) => ingress.endpoint === endpoint) ?? this.#open(endpoint);
     this.#candidates = [...new Set([...this.#candidates, candidate])];
     return candidate;

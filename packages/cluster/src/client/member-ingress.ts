@@ -27,14 +27,14 @@ export class MemberIngress {
   #publication: Publication | undefined;
   #retryAtNs = Number.NEGATIVE_INFINITY;
   /** The session whose secret has not been sent to the member yet. */
-  #unauthenticated: SessionName | undefined;
+  #unauthenticatedSession: SessionName | undefined;
 
   /**
    * @param endpoint the member's ingress endpoint; undefined if the ingress channel alone reaches the member.
    * @param continued the existing session that continues with this member, if any.
    */
   constructor(aeron: Aeron, config: ClusterClientConfig, endpoint?: string, continued?: SessionName) {
-    this.#unauthenticated = isSessionSecret(continued?.correlationId) ? continued : undefined;
+    this.#unauthenticatedSession = isSessionSecret(continued?.correlationId) ? continued : undefined;
     this.#aeron = aeron;
     this.#config = config;
     this.endpoint = endpoint;
@@ -63,7 +63,9 @@ export class MemberIngress {
         this.#retryAtNs = nowNs + RETRY_DELAY_NS;
       }
     }
-    return this.#unauthenticated === undefined ? this.#publication : this.#sendSecret(this.#unauthenticated);
+    return this.#unauthenticatedSession === undefined
+      ? this.#publication
+      : this.#sendSecret(this.#unauthenticatedSession);
   }
 
   /** Whether the media driver has not yet responded to the first request for the publication. */
@@ -94,7 +96,7 @@ export class MemberIngress {
     if (publication?.isConnected !== true || offerChallengeResponse(publication, correlationId, proof) < 0) {
       return undefined;
     }
-    this.#unauthenticated = undefined;
+    this.#unauthenticatedSession = undefined;
     return publication;
   }
 

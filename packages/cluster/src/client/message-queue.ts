@@ -15,8 +15,8 @@ interface Request {
   readonly reject: (reason: unknown) => void;
 }
 
-type Next = Promise<IteratorResult<ClusterMessage, undefined>>;
-type OnTaken = (result: Next) => Next;
+type NextResult = Promise<IteratorResult<ClusterMessage, undefined>>;
+type OnTaken = (result: NextResult) => NextResult;
 
 /** The queues of all `for await` loops over one client's messages. Each queue gets every message. */
 export class MessageQueues {

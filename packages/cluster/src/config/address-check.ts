@@ -46,7 +46,7 @@ export class AddressCheck {
   readonly #endpoints: readonly Endpoint[];
   readonly #platform: AddressDependencies;
   readonly #lookups = new Map<string, NameLookup>();
-  readonly #logged = new Set<string>();
+  readonly #loggedMessages = new Set<string>();
   #timer: unknown;
 
   constructor(endpoints: readonly Endpoint[], platform: AddressDependencies) {
@@ -134,8 +134,8 @@ export class AddressCheck {
 
   #logErrors(logger: ComponentLogger, findings: readonly AddressFinding[]): void {
     for (const { text } of findings.filter(({ level }) => level === 'error')) {
-      if (!this.#logged.has(plainText(text))) {
-        this.#logged.add(plainText(text));
+      if (!this.#loggedMessages.has(plainText(text))) {
+        this.#loggedMessages.add(plainText(text));
         this.firstError ??= text;
         logger.log('ADDRESS_MISCONFIGURED', text);
       }

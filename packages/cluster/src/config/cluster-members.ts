@@ -29,10 +29,10 @@ export interface ClusterMember {
   readonly egressResponseEndpoint: string;
 }
 
-const FORMAT = 'id,ingress,consensus,log,catchup,archive[,archiveResponse[,egressResponse]]';
+const MEMBER_FORMAT = 'id,ingress,consensus,log,catchup,archive[,archiveResponse[,egressResponse]]';
 const MIN_PARTS = 6;
 const MAX_PARTS = 8;
-const ENDPOINT = /^(\[[0-9a-fA-F:.%]+\]|[^:,|\s]+):(\d{1,5})$/;
+const ENDPOINT_PATTERN = /^(\[[0-9a-fA-F:.%]+\]|[^:,|\s]+):(\d{1,5})$/;
 /** The number of UDP ports that a member uses above the port of its `host:port` address. */
 export const PORT_COUNT = 5;
 const MAX_PORT = 65_535;
@@ -104,7 +104,7 @@ export function memberFromAddress(id: number, address: string): ClusterMember {
   if (address.includes(',')) {
     return memberFromEndpoints({ id, endpoints: address });
   }
-  const [, host, port] = ENDPOINT.exec(address) ?? [];
+  const [, host, port] = ENDPOINT_PATTERN.exec(address) ?? [];
   if (host === undefined || Number(port) + PORT_COUNT > MAX_PORT) {
     throw new ConfigurationError(
       withFields`expected host:port with a port up to ${MAX_PORT - PORT_COUNT}: address=${address}`,
@@ -120,7 +120,7 @@ export function memberFromAddress(id: number, address: string): ClusterMember {
 /** The inverse of `memberFromAddress`. */
 export function addressOf(member: ClusterMember): string {
   const endpoints = formatEndpoints(member);
-  const [, host, port] = ENDPOINT.exec(member.archiveEndpoint) ?? [];
+  const [, host, port] = ENDPOINT_PATTERN.exec(member.archiveEndpoint) ?? [];
   const address = `${host}:${Number(port) - 1}`;
   const isInRange = Number(port) >= 1 && Number(port) - 1 + PORT_COUNT <= MAX_PORT;
   return isInRange && formatEndpoints(memberFromAddress(member.id, address)) === endpoints ? address : endpoints;
@@ -135,7 +135,7 @@ export function boundEndpoints(member: ClusterMember): string[] {
 
 /** Returns why other machines can't send to this endpoint, or undefined if it looks valid. It does no DNS lookup. */
 export function endpointProblem(endpoint: string): string | undefined {
-  const [, host = '', port = ''] = ENDPOINT.exec(endpoint) ?? [];
+  const [, host = '', port = ''] = ENDPOINT_PATTERN.exec(endpoint) ?? [];
   if (!/^[1-9]/.test(port) || Number(port) > MAX_PORT) {
     return `expected host:port with a port from 1 to ${MAX_PORT}`;
   }
@@ -154,12 +154,12 @@ function parseMember(text: string): ClusterMember {
   const [id = '', ...endpoints] = text.split(',').map((part) => part.trim());
   const isComplete = endpoints.length + 1 >= MIN_PARTS && endpoints.length + 1 <= MAX_PARTS;
   const invalidEndpoint = endpoints.find(
-    (endpoint, i) => !(ENDPOINT.test(endpoint) || (endpoint === '' && i + 1 >= MIN_PARTS)),
+    (endpoint, i) => !(ENDPOINT_PATTERN.test(endpoint) || (endpoint === '' && i + 1 >= MIN_PARTS)),
   );
   if (!/^\d+$/.test(id) || !isComplete || invalidEndpoint !== undefined) {
     const problem =
       invalidEndpoint === undefined
-        ? `expected ${FORMAT}`
+        ? `expected ${MEMBER_FORMAT}`
         : `not an endpoint of the form host:port: ${invalidEndpoint}`;
     throw new ConfigurationError(`invalid member in clusterMembers: ${text}: ${problem}`);
   }

@@ -342,7 +342,7 @@ function truncate(member: Member, message: NewLeadershipTerm, suffix: Conflictin
   const { leaderMemberId, leadershipTermId } = message;
   const { asElector: elector, effects, log } = member;
   if (suffix.position >= log.quorumPosition) {
-    elector.skipped = undefined;
+    elector.skippedTerms = undefined;
     startElection(member, `has entries that member ${leaderMemberId} does not have`, suffix);
   } else if (elector.rejection?.leadershipTermId !== leadershipTermId) {
     const reason = joinMessages([

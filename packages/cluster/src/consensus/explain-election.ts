@@ -45,7 +45,7 @@ const UNREACHABLE_CAUSES =
   'The unreachable members may be down or partitioned, or may follow a leader that this member cannot reach';
 
 /** What a member with a leader waits for in each state. The states without a leader are undefined. */
-const AWAITED: Readonly<Record<ElectionInfo['electionState'], string | undefined>> = {
+const WAIT_DESCRIPTIONS: Readonly<Record<ElectionInfo['electionState'], string | undefined>> = {
   INIT: 'its archive and its services to close the log',
   CANVASS: undefined,
   NOMINATE: undefined,
@@ -68,7 +68,7 @@ const AWAITED: Readonly<Record<ElectionInfo['electionState'], string | undefined
 /** Explains what the election is waiting for. The message stays the same while the cause persists. */
 export function explainElection(info: ElectionInfo): ElectionWait {
   const { addressError, electionState, hasServed, hasLeaderContact, leaderId, rejection, unreachableIds } = info;
-  const awaited = AWAITED[electionState];
+  const awaited = WAIT_DESCRIPTIONS[electionState];
   if (awaited !== undefined) {
     const leader = leaderId === NULL_VALUE ? '' : withFields`: leaderId=${leaderId}`;
     return { code: 'WAITING', text: withFields`it is waiting for ${awaited}${leader}` };

@@ -96,16 +96,19 @@ export function skipEmptyTerm(member: Member, message: NewLeadershipTerm): boole
   if (!member.peers.get(leaderMemberId).isJava || message.nextLogPosition !== message.nextTermBaseLogPosition) {
     return false;
   }
-  const { skipped } = member.asElector;
+  const { skippedTerms: skipped } = member.asElector;
   if (skipped?.leadershipTermId !== leadershipTermId || skipped.termId < termId) {
-    member.asElector.skipped = { leadershipTermId, termId };
+    member.asElector.skippedTerms = { leadershipTermId, termId };
   }
-  member.send(leaderMemberId, member.canvassPosition(member.asElector.skipped?.termId));
+  member.send(leaderMemberId, member.canvassPosition(member.asElector.skippedTerms?.termId));
   return true;
 }
 
 /** Treats a response about a skipped term as a response about the member's last term. */
-export function withoutSkipped({ asElector: { skipped }, log }: Member, message: NewLeadershipTerm): NewLeadershipTerm {
+export function withoutSkipped(
+  { asElector: { skippedTerms: skipped }, log }: Member,
+  message: NewLeadershipTerm,
+): NewLeadershipTerm {
   return skipped?.leadershipTermId === message.leadershipTermId && skipped.termId === message.logLeadershipTermId
     ? { ...message, logLeadershipTermId: log.terms.lastTermId }
     : message;

@@ -24,7 +24,7 @@ export class ModuleStatus {
   terminationDeadlineMs = 0;
   haveServicesTerminated = false;
   readonly #effects: Effect[];
-  readonly #uncommitted: UncommittedChange[] = [];
+  readonly #uncommittedChanges: UncommittedChange[] = [];
 
   constructor(effects: Effect[]) {
     this.#effects = effects;
@@ -51,20 +51,20 @@ export class ModuleStatus {
    * that entry is committed.
    */
   changeByEntry(to: ModuleState, logPosition: number, reason: string): void {
-    this.#uncommitted.push({ logPosition, previousState: this.state });
+    this.#uncommittedChanges.push({ logPosition, previousState: this.state });
     this.change(to, reason);
   }
 
   onCommit(commitPosition: number): void {
-    while ((this.#uncommitted[0]?.logPosition ?? Number.POSITIVE_INFINITY) <= commitPosition) {
-      this.#uncommitted.shift();
+    while ((this.#uncommittedChanges[0]?.logPosition ?? Number.POSITIVE_INFINITY) <= commitPosition) {
+      this.#uncommittedChanges.shift();
     }
   }
 
   /** Rolls back all uncommitted state changes when an election starts, because their log entries may be lost. */
   onElection(commitPosition: number): void {
     this.onCommit(commitPosition);
-    const [first] = this.#uncommitted.splice(0);
+    const [first] = this.#uncommittedChanges.splice(0);
     if (first !== undefined) {
       this.change(first.previousState, 'its entry was not committed');
     }

@@ -222,7 +222,7 @@ export type StartPlan =
       readonly initialDiskIds?: readonly number[];
     };
 
-type Row = (info: StartInfo) => StartPlan | false | undefined;
+type StartRuleCheck = (info: StartInfo) => StartPlan | false | undefined;
 
 const WAIT = { action: 'wait' } as const;
 
@@ -232,7 +232,7 @@ const OWN_INCARNATION_RULES = {
   ALONE: (info) => !info.hasListened && isAlone(info) && WAIT,
   OWN_INCARNATION: ({ incarnationId = NO_INCARNATION, missingData }) =>
     incarnationId !== NO_INCARNATION && { action: missingData === undefined ? 'continue' : 'repair', incarnationId },
-} satisfies Record<string, Row>;
+} satisfies Record<string, StartRuleCheck>;
 
 const NEW_INCARNATION_RULES = {
   FOREIGN_MEMBER: ({ foreignMemberAddress }) =>
@@ -287,11 +287,11 @@ const NEW_INCARNATION_RULES = {
     const unreachableIds = probingIds.filter((id) => !probeReplies.some((disk) => disk.memberId === id));
     const restoredIds = probeReplies.filter((disk) => disk.sourceId === origin?.sourceId).map((disk) => disk.memberId);
     const isFirst = [...unreachableIds, ...restoredIds].every((id) => id > memberId);
-    const isEnough = initialDiskIds.length >= (hasWaited ? quorumOf(info) : ids.length);
-    const canStart = isVoter(info) && info.missingData === undefined && isFirst && isEnough;
+    const hasEnoughMembers = initialDiskIds.length >= (hasWaited ? quorumOf(info) : ids.length);
+    const canStart = isVoter(info) && info.missingData === undefined && isFirst && hasEnoughMembers;
     return canStart ? { action: 'bootstrap', incarnationId: randomId, initialDiskIds } : WAIT;
   },
-} satisfies Record<string, Row>;
+} satisfies Record<string, StartRuleCheck>;
 
 const NO_INCARNATION_RULES = {
   // A majority has lost its disks, so the remaining members may be missing calls that the cluster already acknowledged.
@@ -316,7 +316,7 @@ const NO_INCARNATION_RULES = {
     (info.incarnationId === NO_INCARNATION || (!info.isRejoinEnabled && !isAlone(info))) &&
     info.missingData === undefined && { action: 'continue', incarnationId: NO_INCARNATION },
   FIRST_START: (info) => withIncarnation(info, 'bootstrap', mayBootstrap(info) ? info.diskId : 0),
-} satisfies Record<string, Row>;
+} satisfies Record<string, StartRuleCheck>;
 
 export type StartRule =
   | keyof typeof OWN_INCARNATION_RULES
@@ -325,7 +325,7 @@ export type StartRule =
 
 export function planStart(info: StartInfo): StartPlan & { readonly row: StartRule } {
   const rows = awaitsIncarnation(info) ? NEW_INCARNATION_RULES : { ...OWN_INCARNATION_RULES, ...NO_INCARNATION_RULES };
-  const plans = Object.entries<Row>(rows).flatMap(([row, decide]) => {
+  const plans = Object.entries<StartRuleCheck>(rows).flatMap(([row, decide]) => {
     const plan = decide(info);
     return plan ? { ...plan, row: row as StartRule } : [];
   });

@@ -35,7 +35,7 @@ export class ReadRules<Query extends Read> {
   #barrier = new ReadBarrier([]);
   /** The leadership term of the barrier and of all waiting reads. */
   #termId = NULL_VALUE;
-  #waiting: { readonly query: Query; readonly round: number }[] = [];
+  #pendingReads: { readonly query: Query; readonly round: number }[] = [];
   #waitingLength = 0;
   #retryAtMs = 0;
 
@@ -46,12 +46,14 @@ export class ReadRules<Query extends Read> {
   }
 
   get isIdle(): boolean {
-    return this.#waiting.length === 0;
+    return this.#pendingReads.length === 0;
   }
 
   /** Whether another read may be added now. Waiting reads of an earlier term do not count against the limit. */
   get hasCapacity(): boolean {
-    return !this.#leadsTerm() || (this.#waiting.length < MAX_WAITING_COUNT && this.#waitingLength < MAX_WAITING_LENGTH);
+    return (
+      !this.#leadsTerm() || (this.#pendingReads.length < MAX_WAITING_COUNT && this.#waitingLength < MAX_WAITING_LENGTH)
+    );
   }
 
   /** Adds a read to the queue. Call it only on a leader that is appending to the log. */
@@ -61,7 +63,7 @@ export class ReadRules<Query extends Read> {
       this.#termId = this.#view.leadershipTermId;
       this.#barrier = new ReadBarrier(this.#view.voters.otherIds);
     }
-    this.#waiting.push({ query, round: this.#barrier.nextRound });
+    this.#pendingReads.push({ query, round: this.#barrier.nextRound });
     this.#waitingLength += query.payload.length;
   }
 
@@ -100,7 +102,7 @@ export class ReadRules<Query extends Read> {
     }
     const workCount = this.#sendHeartbeat(nowMs);
     let count = 0;
-    for (const { query, round } of this.#waiting) {
+    for (const { query, round } of this.#pendingReads) {
       const isTaken = this.#barrier.isConfirmed(round)
         ? query.logPosition <= this.#view.commitPosition && release(query)
         : divert(query);
@@ -110,7 +112,7 @@ export class ReadRules<Query extends Read> {
       this.#waitingLength -= query.payload.length;
       count++;
     }
-    this.#waiting.splice(0, count);
+    this.#pendingReads.splice(0, count);
     return workCount + count;
   }
 
@@ -122,7 +124,7 @@ export class ReadRules<Query extends Read> {
   #sendHeartbeat(nowMs: number): number {
     const { electionStatusIntervalMs, memberId } = this.#settings;
     const barrier = this.#barrier;
-    if (barrier.isConfirmed(this.#waiting.at(-1)?.round ?? 0) || (barrier.isInFlight && nowMs < this.#retryAtMs)) {
+    if (barrier.isConfirmed(this.#pendingReads.at(-1)?.round ?? 0) || (barrier.isInFlight && nowMs < this.#retryAtMs)) {
       return 0;
     }
     this.#retryAtMs = nowMs + electionStatusIntervalMs;
@@ -134,7 +136,7 @@ export class ReadRules<Query extends Read> {
   }
 
   #clear(): void {
-    this.#waiting = [];
+    this.#pendingReads = [];
     this.#waitingLength = 0;
   }
 }
@@ -142,12 +144,12 @@ export class ReadRules<Query extends Read> {
 /** Counts the acknowledged heartbeats of one term. */
 export class ReadBarrier {
   /** The last heartbeat round (sequence number) that each follower acknowledged. */
-  readonly #acknowledged: Map<number, number>;
+  readonly #acknowledgedRounds: Map<number, number>;
   #sentRound = 0;
   #confirmedRound = 0;
 
   constructor(followerIds: readonly number[]) {
-    this.#acknowledged = new Map(followerIds.map((memberId) => [memberId, 0]));
+    this.#acknowledgedRounds = new Map(followerIds.map((memberId) => [memberId, 0]));
   }
 
   /** The number of the heartbeat that a read must wait for if it arrives now. */
@@ -167,20 +169,20 @@ export class ReadBarrier {
   /** Starts a heartbeat round, and returns its number. */
   beginRound(): number {
     this.#sentRound++;
-    this.#count();
+    this.#updateConfirmedRound();
     return this.#sentRound;
   }
 
   /** Counts a follower's acknowledgement. Ignores unknown members, and rounds that were never sent. */
   onAcknowledged(memberId: number, round: number): void {
-    const last = this.#acknowledged.get(memberId);
+    const last = this.#acknowledgedRounds.get(memberId);
     if (last !== undefined && round > last && round <= this.#sentRound) {
-      this.#acknowledged.set(memberId, round);
-      this.#count();
+      this.#acknowledgedRounds.set(memberId, round);
+      this.#updateConfirmedRound();
     }
   }
 
-  #count(): void {
-    this.#confirmedRound = quorumPosition([this.#sentRound, ...this.#acknowledged.values()]);
+  #updateConfirmedRound(): void {
+    this.#confirmedRound = quorumPosition([this.#sentRound, ...this.#acknowledgedRounds.values()]);
   }
 }

@@ -16,7 +16,7 @@ export class Elector {
   /** The leader that stepped down voluntarily, or -1. Candidates do not wait for its canvass message. */
   stoppedLeaderId = NULL_VALUE;
   /** The empty terms skipped so far, up to `termId`, as reported by the Java leader of `leadershipTermId`. */
-  skipped: { readonly leadershipTermId: number; readonly termId: number } | undefined;
+  skippedTerms: { readonly leadershipTermId: number; readonly termId: number } | undefined;
   /** The reason why the member rejects the leader of a term. */
   rejection: { readonly leadershipTermId: number; readonly reason: MessageText } | undefined;
 
@@ -174,13 +174,13 @@ export class DiskLatencyTracker {
       const { othersMs = elapsedMs } = entry;
       this.#entry = undefined;
       this.ownMs = elapsedMs;
-      this.#count(nowMs, elapsedMs >= Math.max(LATE_FACTOR * othersMs, othersMs + LATE_MIN_MS));
+      this.#countEntry(nowMs, elapsedMs >= Math.max(LATE_FACTOR * othersMs, othersMs + LATE_MIN_MS));
     } else if (othersPosition >= entry.position) {
       entry.othersMs ??= elapsedMs;
     }
   }
 
-  #count(nowMs: number, isLate: boolean): void {
+  #countEntry(nowMs: number, isLate: boolean): void {
     this.#periodStartMs ??= nowMs;
     this.#entryCount++;
     this.#lateCount += isLate ? 1 : 0;

@@ -62,14 +62,14 @@ export type ElectionState = keyof typeof ELECTION_STATES;
 //    │                                                             └──────────▶ CLOSED ◀──────────┘
 //    └──────────────────────── the leader is gone, or something failed ───────────┘
 
-const FOLLOW = ['FOLLOWER_LOG_REPLICATION', 'FOLLOWER_REPLAY'] as const;
+const FOLLOWER_START_STATES = ['FOLLOWER_LOG_REPLICATION', 'FOLLOWER_REPLAY'] as const;
 
-const ALLOWED: Transitions<ElectionState> = {
+const TRANSITIONS: Transitions<ElectionState> = {
   INIT: ['CANVASS', 'LEADER_LOG_REPLICATION'],
-  CANVASS: ['INIT', 'NOMINATE', 'CANDIDATE_BALLOT', 'FOLLOWER_BALLOT', ...FOLLOW],
-  NOMINATE: ['INIT', 'CANVASS', 'CANDIDATE_BALLOT', 'FOLLOWER_BALLOT', ...FOLLOW],
-  CANDIDATE_BALLOT: ['INIT', 'CANVASS', 'FOLLOWER_BALLOT', 'LEADER_LOG_REPLICATION', ...FOLLOW],
-  FOLLOWER_BALLOT: ['INIT', 'CANVASS', 'FOLLOWER_BALLOT', ...FOLLOW],
+  CANVASS: ['INIT', 'NOMINATE', 'CANDIDATE_BALLOT', 'FOLLOWER_BALLOT', ...FOLLOWER_START_STATES],
+  NOMINATE: ['INIT', 'CANVASS', 'CANDIDATE_BALLOT', 'FOLLOWER_BALLOT', ...FOLLOWER_START_STATES],
+  CANDIDATE_BALLOT: ['INIT', 'CANVASS', 'FOLLOWER_BALLOT', 'LEADER_LOG_REPLICATION', ...FOLLOWER_START_STATES],
+  FOLLOWER_BALLOT: ['INIT', 'CANVASS', 'FOLLOWER_BALLOT', ...FOLLOWER_START_STATES],
   LEADER_LOG_REPLICATION: ['INIT', 'LEADER_REPLAY'],
   LEADER_REPLAY: ['INIT', 'LEADER_INIT'],
   LEADER_INIT: ['INIT', 'LEADER_READY'],
@@ -86,5 +86,5 @@ const ALLOWED: Transitions<ElectionState> = {
 };
 
 export function electionStates(): StateMachine<ElectionState> {
-  return new StateMachine('election', ALLOWED, 'INIT');
+  return new StateMachine('election', TRANSITIONS, 'INIT');
 }

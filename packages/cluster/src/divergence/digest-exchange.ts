@@ -92,13 +92,13 @@ export class DigestExchange {
     const agreed = this.#byService
       .get(serviceId)
       ?.recent.findLast(
-        ({ own, others, isMismatched }) =>
+        ({ ownDigest: own, otherDigests: others, isMismatched }) =>
           own.logPosition < logPosition &&
           others.length > 0 &&
           !isMismatched &&
           others.every((each) => each.responseHash === own.responseHash),
       );
-    return Math.max(startPosition, agreed?.own.logPosition ?? 0);
+    return Math.max(startPosition, agreed?.ownDigest.logPosition ?? 0);
   }
 
   onOwnDigest(digest: ServiceDigest): void {
@@ -118,7 +118,7 @@ export class DigestExchange {
       const last = digests.recent.at(-1);
       // The hashes restart at each snapshot, even a failed one. The last comparison before the restart is kept, because
       // the new hashes do not cover it.
-      if (last?.own.logPosition === startPosition) {
+      if (last?.ownDigest.logPosition === startPosition) {
         pushBounded(digests.snapshots, last, KEPT_SNAPSHOTS);
       }
       pushBounded(digests.recent, comparison, KEPT_DIGESTS);
@@ -152,7 +152,7 @@ export class DigestExchange {
     for (const comparison of comparisons) {
       if (nowNs >= comparison.dueNs) {
         comparison.dueNs = nowNs + RETRY_DELAY_NS;
-        for (const memberId of comparison.awaited) {
+        for (const memberId of comparison.awaitedMemberIds) {
           links.send(memberId, this.#messageOf(comparison, false));
         }
       }
@@ -161,14 +161,14 @@ export class DigestExchange {
 
   #find(serviceId: number, logPosition: number): Comparison | undefined {
     const digests = this.#byService.get(serviceId);
-    const isAtPosition = (each: Comparison | undefined): boolean => each?.own.logPosition === logPosition;
+    const isAtPosition = (each: Comparison | undefined): boolean => each?.ownDigest.logPosition === logPosition;
     return (
       digests &&
       (digests.recent.findLast(isAtPosition) ?? [digests.lastMismatched, ...digests.snapshots].find(isAtPosition))
     );
   }
 
-  #messageOf({ own }: Comparison, isResponse: boolean): DigestMessage {
+  #messageOf({ ownDigest: own }: Comparison, isResponse: boolean): DigestMessage {
     return { ...own, type: 'ServiceDigest', isRebuilding: this.isRebuilding, isResponse };
   }
 }
@@ -187,10 +187,10 @@ export interface MemberDigest extends ServiceDigest {
 }
 
 export class Comparison {
-  readonly own: MemberDigest;
-  others: readonly MemberDigest[] = [];
+  readonly ownDigest: MemberDigest;
+  otherDigests: readonly MemberDigest[] = [];
   /** Members that have not responded. */
-  readonly awaited = new Set<number>();
+  readonly awaitedMemberIds = new Set<number>();
   /** Whether a member responded, but its response neither confirms nor contradicts this member's digest. */
   hasInconclusive = false;
   isMismatched = false;
@@ -202,28 +202,28 @@ export class Comparison {
   #voters!: Voters;
 
   constructor(own: MemberDigest, voters: Voters) {
-    this.own = own;
+    this.ownDigest = own;
     this.setVoters(voters);
   }
 
   /** Updates the voters, so that the comparison does not wait for a member that was removed. */
   setVoters(voters: Voters): void {
     this.#voters = voters;
-    this.others = this.others.filter(({ memberId }) => voters.otherIds.includes(memberId));
-    this.awaited.clear();
+    this.otherDigests = this.otherDigests.filter(({ memberId }) => voters.otherIds.includes(memberId));
+    this.awaitedMemberIds.clear();
     for (const memberId of voters.otherIds.filter((id) => !this.#completedIds.has(id))) {
-      this.awaited.add(memberId);
+      this.awaitedMemberIds.add(memberId);
     }
-    this.#count();
+    this.#tallyDigests();
   }
 
   get isDecided(): boolean {
-    return this.isConfirmed || this.awaited.size === 0;
+    return this.isConfirmed || this.awaitedMemberIds.size === 0;
   }
 
   /** Whether all other voters have reported a digest for this position. */
   get isComplete(): boolean {
-    return this.others.length === this.#voters.otherIds.length;
+    return this.otherDigests.length === this.#voters.otherIds.length;
   }
 
   /**
@@ -237,20 +237,20 @@ export class Comparison {
     if (!this.#voters.otherIds.includes(memberId)) {
       return false;
     }
-    this.awaited.delete(memberId);
+    this.awaitedMemberIds.delete(memberId);
     this.#completedIds.add(memberId);
-    if (other?.startPosition === this.own.startPosition) {
-      this.others = [...this.others.filter((each) => each.memberId !== memberId), other];
+    if (other?.startPosition === this.ownDigest.startPosition) {
+      this.otherDigests = [...this.otherDigests.filter((each) => each.memberId !== memberId), other];
     }
-    this.#count();
+    this.#tallyDigests();
     return true;
   }
 
-  #count(): void {
-    const matchCount = this.others.filter((each) => matches(each, this.own)).length;
-    const mismatchCount = this.others.filter((each) => findMismatch(each, this.own) !== undefined).length;
+  #tallyDigests(): void {
+    const matchCount = this.otherDigests.filter((each) => matches(each, this.ownDigest)).length;
+    const mismatchCount = this.otherDigests.filter((each) => findMismatch(each, this.ownDigest) !== undefined).length;
     this.isConfirmed = matchCount + (this.#voters.includesSelf ? 1 : 0) >= this.#voters.quorum;
     this.isMismatched = mismatchCount > 0;
-    this.hasInconclusive = matchCount + mismatchCount + this.awaited.size < this.#voters.otherIds.length;
+    this.hasInconclusive = matchCount + mismatchCount + this.awaitedMemberIds.size < this.#voters.otherIds.length;
   }
 }

@@ -132,15 +132,15 @@ export class FileBlockReader {
     }
     const parts = isWithin && from < window.to ? [window.bytesOf(from, window.to)] : [];
     for (let position = isWithin ? window.to : from; position < Math.min(to, this.#copyEnd); position += READ_LENGTH) {
-      const current = this.#readAhead?.position === position ? this.#readAhead : this.#begin(position);
-      this.#readAhead = position + READ_LENGTH < this.#copyEnd ? this.#begin(position + READ_LENGTH) : undefined;
+      const current = this.#readAhead?.position === position ? this.#readAhead : this.#startRead(position);
+      this.#readAhead = position + READ_LENGTH < this.#copyEnd ? this.#startRead(position + READ_LENGTH) : undefined;
       parts.push(yield* current.finish());
     }
     this.#window = new FileWindow(this.#name, from, parts.length > 1 ? Buffer.concat(parts) : (parts[0] ?? NO_BYTES));
   }
 
   /** Starts a read. It runs the first step of the read's task immediately, because that step sends the request. */
-  #begin(position: number) {
+  #startRead(position: number) {
     const task = this.#readOrEnd(position, Math.min(READ_LENGTH, this.#limit - position));
     const first = task.next();
     function* finish(): Task<Uint8Array> {

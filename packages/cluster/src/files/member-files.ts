@@ -60,14 +60,14 @@ import { SyncTimer } from './sync-timer.ts';
 const [FIRST_COPY, SECOND_COPY] = COPY_NAMES;
 const NAMES = [...COPY_NAMES, RECORDING_LOG_NAME, NODE_STATE_FILE_NAME] as const;
 
-type Name = (typeof NAMES)[number];
+type FileName = (typeof NAMES)[number];
 type Changes = Partial<Omit<MemberRecord, 'diskId' | 'generation' | 'summary' | 'latestTermId' | 'recordingLog'>>;
 
 interface PlannedChange {
   readonly changes: Changes;
   readonly record: MemberRecord;
   /** The files that are not on the disk yet, in the order in which they are written. */
-  readonly names: Name[];
+  readonly names: FileName[];
   /** Whether the record's first copy is on disk and in effect, so that the change can no longer be abandoned. */
   isCommitted: boolean;
   /** The background sync of `names[0]`, once it has started. */
@@ -106,9 +106,9 @@ export class MemberFiles {
   #commitPosition: number;
   /** The open record file to which the commit position is written until the next sync; 'failed' after an error. */
   #commitFile: OpenFile | 'failed' | undefined;
-  #commitCopy: Name = FIRST_COPY;
+  #commitCopy: FileName = FIRST_COPY;
   /** The copies of the record, in the order in which a change writes them. */
-  #copies: readonly [Name, Name] = COPY_NAMES;
+  #copies: readonly [FileName, FileName] = COPY_NAMES;
   #isChanging = false;
   #batchedChanges: Changes = {};
   /** Whether the last change failed, and so may have reached only some of the files. */
@@ -117,7 +117,7 @@ export class MemberFiles {
    * The change being synced in the background. Only the record's first copy is known to have its generation. If the
    * change is committed, `#record` already holds it.
    */
-  #background: PlannedChange | undefined;
+  #asyncChange: PlannedChange | undefined;
 
   /**
    * Verifies, restores or creates the files. @throws AeronError FILE_ACCESS if unrepairable; what `identify` throws.
@@ -149,7 +149,7 @@ export class MemberFiles {
 
   /** Whether a change is being synced in the background. */
   get isStoring(): boolean {
-    return this.#background !== undefined;
+    return this.#asyncChange !== undefined;
   }
 
   /** The last term in which the member voted, or -1. */
@@ -197,7 +197,10 @@ export class MemberFiles {
     try {
       this.#commitFile ??= this.#files.open(this.#pathOf(this.#commitCopy), 'read-write');
       if (this.#commitFile !== 'failed') {
-        const bytes = encodeCommitPosition((this.#background?.record ?? this.#record).generation, this.#commitPosition);
+        const bytes = encodeCommitPosition(
+          (this.#asyncChange?.record ?? this.#record).generation,
+          this.#commitPosition,
+        );
         this.#commitFile.write(COMMIT_POSITION_OFFSET, bytes, 0, bytes.length);
       }
     } catch (error) {
@@ -219,7 +222,7 @@ export class MemberFiles {
     } finally {
       this.#closeCommitFile();
       const [first, second] = this.#copies;
-      this.#commitCopy = this.#commitCopy === first && this.#background === undefined ? second : first;
+      this.#commitCopy = this.#commitCopy === first && this.#asyncChange === undefined ? second : first;
     }
   }
 
@@ -253,7 +256,7 @@ export class MemberFiles {
       // is safe: the vote lies in one sector, which can't be torn, and a vote without the rest of the change does no
       // harm.
       names.unshift(...names.splice(names.indexOf(NODE_STATE_FILE_NAME), 1));
-      this.#advance(change, names.length - 1);
+      this.#advanceChange(change, names.length - 1);
     }
     this.#write(change.record, firstCopy);
     this.#commitChange(change);
@@ -264,18 +267,18 @@ export class MemberFiles {
   /** Advances the background change. Call it every few ms. @throws an I/O error of an already committed change. */
   poll(): void {
     this.syncTimer.poll();
-    const change = this.#background;
+    const change = this.#asyncChange;
     if (change === undefined) {
       return;
     }
     try {
-      this.#advance(change);
+      this.#advanceChange(change);
     } catch (error) {
       if (change.isCommitted) {
         throw error;
       }
       change.error = toError(error);
-      this.#background = undefined;
+      this.#asyncChange = undefined;
     }
     if (change.names.length === 0) {
       this.#onWritten(change.record);
@@ -291,7 +294,7 @@ export class MemberFiles {
   *storeInBackground(changes: Changes = {}, editLog?: () => void): Task<void> {
     yield* until('AWAIT_EARLIER_CHANGE', () => {
       this.poll();
-      return this.#background === undefined || undefined;
+      return this.#asyncChange === undefined || undefined;
     });
     const change = this.#plan(changes, editLog);
     if (change === undefined) {
@@ -299,7 +302,7 @@ export class MemberFiles {
     }
     this.#hasFailed = true;
     this.#commitPosition = change.record.commitPosition;
-    for (this.#beginBackground(change); this.#background !== undefined; this.poll()) {
+    for (this.#beginBackground(change); this.#asyncChange !== undefined; this.poll()) {
       yield 'SYNC_RECORD';
     }
     if (change.error !== undefined || this.#hasFailed) {
@@ -315,16 +318,16 @@ export class MemberFiles {
   }
 
   #beginBackground(change: PlannedChange): void {
-    this.#background = change;
+    this.#asyncChange = change;
     this.#closeCommitFile();
     [this.#commitCopy] = this.#copies;
     this.poll();
   }
 
   /** Writes and syncs the change's files one at a time, without blocking, except for the last `skipCount`. */
-  #advance(change: PlannedChange, skipCount = 0): void {
+  #advanceChange(change: PlannedChange, skipCount = 0): void {
     for (const { names, record } = change; names.length > skipCount; names.shift()) {
-      change.sync ??= this.#writeFile(record, names[0] as Name, (file) => this.syncTimer.time(file.startSync()));
+      change.sync ??= this.#writeFile(record, names[0] as FileName, (file) => this.syncTimer.time(file.startSync()));
       if (change.sync?.state === 'pending') {
         return;
       }
@@ -356,7 +359,7 @@ export class MemberFiles {
     record.summary = this.summary.copy();
     record.latestTermId = Math.max(old.latestTermId, this.recordingLog.terms.at(-1)?.leadershipTermId ?? -1);
     this.#supersedeBackground();
-    const names: Name[] = [
+    const names: FileName[] = [
       this.#copies[0],
       ...(record.recordingLog === old.recordingLog ? [] : ([RECORDING_LOG_NAME] as const)),
       ...(record.vote === old.vote ? [] : ([NODE_STATE_FILE_NAME] as const)),
@@ -372,7 +375,7 @@ export class MemberFiles {
    * @returns the abandoned changes, which the newer change must include.
    */
   #interruptBackground(): Changes {
-    const change = this.#background;
+    const change = this.#asyncChange;
     if (change === undefined || change.isCommitted) {
       return {};
     }
@@ -380,7 +383,7 @@ export class MemberFiles {
       this.#commitChange(change);
       return {};
     }
-    this.#background = undefined;
+    this.#asyncChange = undefined;
     return change.changes;
   }
 
@@ -389,11 +392,11 @@ export class MemberFiles {
    * then writes the outdated copy first, so the only current copy is never overwritten.
    */
   #supersedeBackground(): void {
-    const change = this.#background;
+    const change = this.#asyncChange;
     if (change !== undefined) {
       assert(change.isCommitted, 'only a change whose first copy is on the disk may leave its second copy outdated');
       this.#write(change.record, change.names.slice(change.sync?.state === 'done' ? 1 : 0, -1));
-      this.#background = undefined;
+      this.#asyncChange = undefined;
       this.#copies = [this.#copies[1], this.#copies[0]];
     }
   }
@@ -403,11 +406,11 @@ export class MemberFiles {
    * that sync is never checked.
    */
   #completeBackground(): void {
-    const change = this.#background;
+    const change = this.#asyncChange;
     if (change !== undefined) {
       // Keep a committed change until it is written, so that after a failure the next change knows which copy of the
       // record is outdated.
-      this.#background = change.isCommitted ? change : undefined;
+      this.#asyncChange = change.isCommitted ? change : undefined;
       const record = { ...change.record, commitPosition: this.#commitPosition };
       this.#write(record, change.names);
       change.names.length = 0;
@@ -416,7 +419,7 @@ export class MemberFiles {
   }
 
   #onWritten(record: MemberRecord): void {
-    this.#background = undefined;
+    this.#asyncChange = undefined;
     this.#hasFailed = false;
     this.#record = record;
   }
@@ -482,7 +485,7 @@ export class MemberFiles {
    *
    * @param lostLog the content of recording.log, if the member has lost data.
    */
-  *#rewrite(record: MemberRecord, corruptNames: readonly Name[], lostLog: Uint8Array | undefined): Task<void> {
+  *#rewrite(record: MemberRecord, corruptNames: readonly FileName[], lostLog: Uint8Array | undefined): Task<void> {
     const [first = -1, second = -1] = COPY_NAMES.map(
       (name) => decodeRecord(this.#read(name), this.#pathOf(name))?.generation,
     );
@@ -492,7 +495,7 @@ export class MemberFiles {
     }
     this.#files.syncDirectory(this.#directory);
     yield* syncEachParentDirectory(this.#files, this.#directory);
-    const names: Name[] = [RECORDING_LOG_NAME, NODE_STATE_FILE_NAME, olderCopy, newerCopy];
+    const names: FileName[] = [RECORDING_LOG_NAME, NODE_STATE_FILE_NAME, olderCopy, newerCopy];
     if (lostLog !== undefined) {
       yield 'SYNC_RECORD';
       // keeps the corrupt file for manual inspection
@@ -508,7 +511,7 @@ export class MemberFiles {
     this.#reportRestored(corruptNames);
   }
 
-  #matchesRecord(name: Name, record: MemberRecord): boolean {
+  #matchesRecord(name: FileName, record: MemberRecord): boolean {
     if (name === NODE_STATE_FILE_NAME) {
       const hasFullLength = this.#lengthOf(name) === NODE_STATE_FILE_LENGTH;
       return hasFullLength && JSON.stringify(decodeNodeState(this.#read(name, 4096))) === JSON.stringify(record.vote);
@@ -529,7 +532,7 @@ export class MemberFiles {
   }
 
   /** Writes and syncs the files in order, blocking the thread. */
-  #write(record: MemberRecord, names: readonly Name[]): void {
+  #write(record: MemberRecord, names: readonly FileName[]): void {
     for (const name of names) {
       this.blockingCount++;
       this.#writeFile(record, name, (file) => file.syncData());
@@ -540,7 +543,7 @@ export class MemberFiles {
    * Writes one file, but tolerates a full disk when recording.log must grow, so that the member can still start and
    * delete data. The record holds that file's content, and `scrub` completes it later.
    */
-  #writeFile<Result>(record: MemberRecord, name: Name, sync: (file: OpenFile) => Result): Result | undefined {
+  #writeFile<Result>(record: MemberRecord, name: FileName, sync: (file: OpenFile) => Result): Result | undefined {
     try {
       return this.#putFile(record, name, sync);
     } catch (error) {
@@ -557,7 +560,7 @@ export class MemberFiles {
    *
    * @returns the result of `sync`, or undefined if the file had to be replaced, which also syncs it.
    */
-  #putFile<Result>(record: MemberRecord, name: Name, sync: (file: OpenFile) => Result): Result | undefined {
+  #putFile<Result>(record: MemberRecord, name: FileName, sync: (file: OpenFile) => Result): Result | undefined {
     const length = this.#lengthOf(name);
     const isInPlace = {
       [RECORDING_LOG_NAME]: length >= 0 && length <= record.recordingLog.length,
@@ -581,7 +584,7 @@ export class MemberFiles {
   }
 
   /** Reads a file. A missing file counts as empty. */
-  #read(name: Name, maxLength = Number.POSITIVE_INFINITY): Uint8Array {
+  #read(name: FileName, maxLength = Number.POSITIVE_INFINITY): Uint8Array {
     const content = new Uint8Array(Math.min(Math.max(0, this.#lengthOf(name)), maxLength));
     return content.length === 0
       ? content
@@ -589,7 +592,7 @@ export class MemberFiles {
   }
 
   /** Each use reopens the file, because it may have been replaced. */
-  #withFile<Result>(name: Name, mode: 'read' | 'read-write', use: (file: OpenFile) => Result): Result {
+  #withFile<Result>(name: FileName, mode: 'read' | 'read-write', use: (file: OpenFile) => Result): Result {
     return withOpenFile(this.#files, this.#pathOf(name), mode, use);
   }
 
@@ -601,15 +604,15 @@ export class MemberFiles {
     }
   }
 
-  #lengthOf(name: Name): number {
+  #lengthOf(name: FileName): number {
     return this.#files.kind(this.#pathOf(name)) === 'none' ? -1 : this.#files.length(this.#pathOf(name));
   }
 
-  #pathOf(name: Name): string {
+  #pathOf(name: FileName): string {
     return `${this.#directory}/${name}`;
   }
 
-  #reportRestored(names: readonly Name[]): void {
+  #reportRestored(names: readonly FileName[]): void {
     for (const name of names) {
       const text = withFields`a corrupt file was repaired: path=${this.#pathOf(name)}`;
       this.#onError(new AeronError('FILE_CORRUPT', text));

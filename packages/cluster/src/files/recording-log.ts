@@ -55,7 +55,7 @@ interface StoredEntry {
 export class RecordingLog {
   readonly #file: EntryFile;
   /** Sorted by `compareEntries`. */
-  #stored: StoredEntry[];
+  #storedEntries: StoredEntry[];
 
   /**
    * @param file the file with the entries. A member passes a file in memory, whose changes `MemberFiles` stores.
@@ -63,12 +63,12 @@ export class RecordingLog {
    */
   constructor(file: EntryFile) {
     this.#file = file;
-    this.#stored = readAll(file);
+    this.#storedEntries = readAll(file);
   }
 
   /** All entries, including the invalid ones, sorted by `compareEntries`. */
   get entries(): readonly RecordingLogEntry[] {
-    return this.#stored.map(({ entry }) => entry);
+    return this.#storedEntries.map(({ entry }) => entry);
   }
 
   /** The valid terms, oldest first. */
@@ -143,7 +143,7 @@ export class RecordingLog {
 
   /** Marks entries as unusable. @returns the entries that were valid until now. */
   invalidate(isUnusable: (entry: RecordingLogEntry) => boolean): readonly RecordingLogEntry[] {
-    const found = this.#stored.filter(({ entry }) => entry.isValid && isUnusable(entry));
+    const found = this.#storedEntries.filter(({ entry }) => entry.isValid && isUnusable(entry));
     for (const stored of found) {
       stored.entry = { ...stored.entry, isValid: false };
       this.#writeType(stored.offset, entryTypeValue(stored.entry));
@@ -195,7 +195,7 @@ export class RecordingLog {
   }
 
   #appendSnapshot(snapshot: RecordingLogEntry): void {
-    const old = this.#stored.find(({ entry }) => !entry.isValid && isSameSnapshot(entry, snapshot));
+    const old = this.#storedEntries.find(({ entry }) => !entry.isValid && isSameSnapshot(entry, snapshot));
     if (old === undefined) {
       this.#append(snapshot);
       return;
@@ -207,17 +207,17 @@ export class RecordingLog {
   #append(entry: RecordingLogEntry): void {
     // Overwrite any partial entry that a full disk left at the end of the file. Appending after it would zero-fill the
     // gap, and the partial entry would then be read as a term.
-    const offset = this.#stored.reduce(
+    const offset = this.#storedEntries.reduce(
       (end, stored) => Math.max(end, stored.offset + entryLength(stored.entry)),
       Math.max(0, alignEntry(this.#file.length() - (RECORDING_LOG_ENTRY_BLOCK_LENGTH - 1))),
     );
     this.#write(offset, encodeEntry(entry));
-    this.#stored.push({ offset, entry });
-    this.#stored.sort(compareStored);
+    this.#storedEntries.push({ offset, entry });
+    this.#storedEntries.sort(compareStored);
   }
 
   #writeLogPosition(term: RecordingLogEntry, logPosition: number): void {
-    const stored = this.#stored.find(({ entry }) => entry === term);
+    const stored = this.#storedEntries.find(({ entry }) => entry === term);
     assert(stored !== undefined, 'the entry is not in the recording log, or changed after it was read');
     if (term.logPosition !== logPosition) {
       const value = AtomicBuffer.allocate(8);
@@ -231,12 +231,12 @@ export class RecordingLog {
    * Marks entries as removed. Every aligned slot of a long entry is marked, because readers skip one slot at a time.
    */
   #remove(isRemoved: (entry: RecordingLogEntry) => boolean): void {
-    for (const { offset, entry } of this.#stored.filter((stored) => isRemoved(stored.entry))) {
+    for (const { offset, entry } of this.#storedEntries.filter((stored) => isRemoved(stored.entry))) {
       for (let part = 0; part < entryLength(entry); part += ENTRY_ALIGNMENT) {
         this.#writeType(offset + part, REMOVED);
       }
     }
-    this.#stored = this.#stored.filter(({ entry }) => !isRemoved(entry));
+    this.#storedEntries = this.#storedEntries.filter(({ entry }) => !isRemoved(entry));
   }
 
   #writeType(offset: number, value: number): void {

@@ -6,20 +6,20 @@
  */
 import { type Files, replaceFile } from '@aeron/core/internal';
 
-const NAME = 'removed.txt';
+const FILE_NAME = 'removed.txt';
 
 export function markRemoved(files: Files, directory: string, reason: string): void {
-  replaceFile(files, `${directory}/${NAME}`, Buffer.from(`${reason}\n`));
+  replaceFile(files, `${directory}/${FILE_NAME}`, Buffer.from(`${reason}\n`));
 }
 
 export function isRemoved(files: Files, directory: string): boolean {
-  return files.kind(`${directory}/${NAME}`) !== 'none';
+  return files.kind(`${directory}/${FILE_NAME}`) !== 'none';
 }
 
 /** Deletes the marker. Call it before the directory is reused for a cluster. */
 export function clearRemovalMarker(files: Files, directory: string): void {
   if (isRemoved(files, directory)) {
-    files.deleteFile(`${directory}/${NAME}`);
+    files.deleteFile(`${directory}/${FILE_NAME}`);
     files.syncDirectory(directory);
   }
 }

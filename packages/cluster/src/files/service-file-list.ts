@@ -44,8 +44,8 @@ export interface IncompleteFile extends FoundCorruption {
 
 type FileKind = 'dat' | 'unverified' | 'needed';
 
-const NAME = /^[\w.-]{1,100}$/;
-const LINE = /^([\w.-]{1,100}) (\d{1,15}) (\d{1,10})$/;
+const NAME_PATTERN = /^[\w.-]{1,100}$/;
+const LINE_PATTERN = /^([\w.-]{1,100}) (\d{1,15}) (\d{1,10})$/;
 const ABANDONED_LINE = /^(\d{1,15})-(\d{1,15})$/;
 /** The version of the list and of the files that it names. */
 const VERSION_LINE = `version=${FORMATS.serviceFile.version}`;
@@ -55,7 +55,7 @@ const CORRUPTION_TEXT = 'a service file is corrupt';
 const FILES_PER_STEP = 200;
 
 export function isFileName(name: unknown): name is string {
-  return typeof name === 'string' && NAME.test(name);
+  return typeof name === 'string' && NAME_PATTERN.test(name);
 }
 
 /** The directory with the files of all services. */
@@ -147,7 +147,7 @@ export function parseFileList(entry: string, listed: ListedFile[]): void {
     throw rejection(`a snapshot lists files in a format other than ${VERSION_LINE}`, version);
   }
   for (const line of lines) {
-    const [, name, length, checksum] = LINE.exec(line) ?? [];
+    const [, name, length, checksum] = LINE_PATTERN.exec(line) ?? [];
     const [, from = 0, to = 0] = ABANDONED_LINE.exec(line)?.map(Number) ?? [];
     const last = listed.at(-1);
     if (name !== undefined) {

@@ -4,7 +4,7 @@ import { type Clock, type FileSync, NS_PER_MS } from '@aeron/core/internal';
 /** Measures the disk's sync latency, by timing one background sync at a time. */
 export class SyncTimer {
   readonly #clock: Clock;
-  #running: FileSync | undefined;
+  #runningSync: FileSync | undefined;
   #startNs = 0;
   #lastNs = 0;
 
@@ -13,7 +13,7 @@ export class SyncTimer {
   }
 
   get isRunning(): boolean {
-    return this.#running !== undefined;
+    return this.#runningSync !== undefined;
   }
 
   /** The latency of the last sync, or the elapsed time of a running sync that takes longer. */
@@ -24,15 +24,15 @@ export class SyncTimer {
   /** Times a sync that has just started, unless another one is being timed. @returns that sync. */
   time(sync: FileSync): FileSync {
     if (!this.isRunning) {
-      this.#running = sync;
+      this.#runningSync = sync;
       this.#startNs = this.#clock.nanoTime();
     }
     return sync;
   }
 
   poll(): void {
-    if (this.#running !== undefined && this.#running.state !== 'pending') {
-      this.#running = undefined;
+    if (this.#runningSync !== undefined && this.#runningSync.state !== 'pending') {
+      this.#runningSync = undefined;
       this.#lastNs = this.#clock.nanoTime() - this.#startNs;
     }
   }

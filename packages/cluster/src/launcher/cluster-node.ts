@@ -49,10 +49,10 @@ import { type Reloadable, ReloadablePart } from './reloading.ts';
 import { ServiceThread } from './service-thread.ts';
 import { sharedLogMapper } from './shared-log-mapper.ts';
 import {
+  type Component,
   closeInReverse,
   flushBeforeClose,
   ignoreCleanExit,
-  type Part,
   startParts,
   startRestartable,
 } from './start-parts.ts';
@@ -92,7 +92,7 @@ export interface ClusterNodeOptions {
   readonly beforeModuleStart?: () => Promise<void>;
 }
 
-export interface RunningNode extends Part {
+export interface RunningNode extends Component {
   /** Transfers leadership ahead of `close`, which then does not retry the transfer. It never rejects. */
   prepareClose(): Promise<void>;
 }
@@ -177,25 +177,25 @@ class NodeLauncher implements Reloadable {
   constructor(options: ClusterNodeOptions) {
     this.#options = options;
     this.#onError = options.logger.errorHandlerFor(options);
-    this.#sources = withDefaults(this.#has('archive') ? withNodeDefaults(options.sources) : options.sources, {
-      ...(this.#has('module') && SINGLE_THREAD_DEFAULTS),
+    this.#sources = withDefaults(this.#hasPart('archive') ? withNodeDefaults(options.sources) : options.sources, {
+      ...(this.#hasPart('module') && SINGLE_THREAD_DEFAULTS),
       'aeron.cluster.service.count': String(Math.max(1, options.serviceModules.length)),
     });
-    const driver = this.#has('driver') ? resolveDriverConfig(this.#sources, nodePlatform()) : undefined;
+    const driver = this.#hasPart('driver') ? resolveDriverConfig(this.#sources, nodePlatform()) : undefined;
     this.#invokesDriver = driver?.threadingMode === 'INVOKER';
     this.#invokesArchive =
-      this.#has('archive') && resolveSettings(archiveSettings, this.#sources).threadingMode === 'INVOKER';
-    if ((this.#invokesDriver || this.#invokesArchive) && !this.#has('module')) {
+      this.#hasPart('archive') && resolveSettings(archiveSettings, this.#sources).threadingMode === 'INVOKER';
+    if ((this.#invokesDriver || this.#invokesArchive) && !this.#hasPart('module')) {
       throw new ConfigurationError(
         withFields`threading mode INVOKER requires the "module" part: parts=${options.parts.join()}`,
       );
     }
     const { fileAccess } = resolveSettings(directorySettings, this.#sources);
     const platform = nodePlatform({ ...(driver && platformOptions(driver)), fileAccess });
-    if (this.#has('archive')) {
+    if (this.#hasPart('archive')) {
       rejectNewerNode(platform.files, this.#sources);
     }
-    if (this.#has('module')) {
+    if (this.#hasPart('module')) {
       options.logger.memberId = expectedMemberId(this.#sources, platform);
     }
     const mapper = this.#invokesDriver ? sharedLogMapper(platform) : platform.mapper;
@@ -205,11 +205,11 @@ class NodeLauncher implements Reloadable {
   }
 
   /** The functions that start the parts, in order. The parts close in reverse order. */
-  starts(): readonly (() => Promise<Part>)[] {
+  starts(): readonly (() => Promise<Component>)[] {
     return [
-      ...(this.#has('module') ? [() => this.#startThread()] : []),
-      ...(this.#has('driver') ? [() => this.#startDriver()] : []),
-      ...(this.#has('archive') ? [() => this.#startArchive()] : []),
+      ...(this.#hasPart('module') ? [() => this.#startThread()] : []),
+      ...(this.#hasPart('driver') ? [() => this.#startDriver()] : []),
+      ...(this.#hasPart('archive') ? [() => this.#startArchive()] : []),
       () => this.load().then(() => this.#member),
     ];
   }
@@ -243,12 +243,12 @@ class NodeLauncher implements Reloadable {
    * The functions that start the services and then the module. The module comes last so that it closes first. Otherwise
    * it would mistake a service's exit for a failure.
    */
-  #memberStarts(): readonly (() => Promise<Part>)[] {
+  #memberStarts(): readonly (() => Promise<Component>)[] {
     this.#agent.needsEventLoop = true;
     this.#snapshotServices.clear();
     return [
       ...Array.from({ length: this.#serviceCount }, (_, index) => () => this.#startService(index)),
-      ...(this.#has('module') ? [() => this.#startModule()] : []),
+      ...(this.#hasPart('module') ? [() => this.#startModule()] : []),
     ];
   }
 
@@ -265,13 +265,13 @@ class NodeLauncher implements Reloadable {
     return undefined;
   }
 
-  #has(part: NodePart): boolean {
+  #hasPart(part: NodePart): boolean {
     return this.#options.parts.includes(part);
   }
 
   /** The number of services in this process. */
   get #serviceCount(): number {
-    return this.#has('service') ? Math.max(1, this.#options.serviceModules.length) : 0;
+    return this.#hasPart('service') ? Math.max(1, this.#options.serviceModules.length) : 0;
   }
 
   get #common() {
@@ -279,13 +279,13 @@ class NodeLauncher implements Reloadable {
     return { ...this.#sources, logger, ...(errorHandler && { errorHandler }) };
   }
 
-  async #startThread(): Promise<Part> {
+  async #startThread(): Promise<Component> {
     const config = resolveConsensusModuleConfig(this.#sources, this.#platform);
     const idleStrategy = createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs });
     return runAgent({ agent: this.#agent, idleStrategy, errorHandler: this.#onError }, this.#platform, 'owner');
   }
 
-  async #startDriver(): Promise<Part> {
+  async #startDriver(): Promise<Component> {
     const { properties, environment } = this.#sources;
     const sockets = await socketDefaults(this.#platform, [properties, environment]);
     const options = { ...this.#common, ...withDefaults(this.#sources, sockets) };
@@ -298,7 +298,7 @@ class NodeLauncher implements Reloadable {
   }
 
   /** Starts the archive. If it can't bind, logs the address errors that the consensus module would have reported. */
-  async #startArchive(): Promise<Part> {
+  async #startArchive(): Promise<Component> {
     const config = resolveConsensusModuleConfig(this.#sources, this.#platform);
     const addresses = new AddressCheck(memberEndpoints(config), this.#platform);
     try {
@@ -309,7 +309,7 @@ class NodeLauncher implements Reloadable {
     }
   }
 
-  async #launchArchive(endpoint: string): Promise<Part> {
+  async #launchArchive(endpoint: string): Promise<Component> {
     const options = { ...this.#common, controlChannel: `aeron:udp?endpoint=${endpoint}` };
     if (!this.#invokesArchive) {
       return Archive.launch(options);
@@ -319,7 +319,7 @@ class NodeLauncher implements Reloadable {
     return archive;
   }
 
-  async #startModule(): Promise<Part> {
+  async #startModule(): Promise<Component> {
     await this.#options.beforeModuleStart?.();
     // The snapshot defaults apply only if all services run in this process and take snapshots. A service in another
     // process may be a Java application, whose snapshots can be empty without any indication.
@@ -352,14 +352,14 @@ class NodeLauncher implements Reloadable {
     return new ServiceThread(this.#platform, serviceThreadModule, { options, isSpare }, logger);
   }
 
-  async #startService(index: number): Promise<Part> {
+  async #startService(index: number): Promise<Component> {
     const spare = this.#spareThreads.get(index);
     this.#spareThreads.delete(index);
     const thread = await (spare ?? this.#newServiceThread(index, false)).start();
     if (thread.info === true) {
       this.#snapshotServices.add(index);
     }
-    return this.#has('module') ? ignoreCleanExit(thread) : thread;
+    return this.#hasPart('module') ? ignoreCleanExit(thread) : thread;
   }
 }
 

@@ -139,7 +139,10 @@ async function checkSecurity(
   try {
     const keys = inspectKeys(driver, platform);
     if (keys === undefined) {
-      return [found('ok', 'this node has no keys: its UDP traffic is neither encrypted nor authenticated'), ...logged];
+      return [
+        finding('ok', 'this node has no keys: its UDP traffic is neither encrypted nor authenticated'),
+        ...logged,
+      ];
     }
     const responses = await Promise.all(others.map((other) => tryHandshake(keys, other)));
     return [checkKeys(keys, config), ...checkChannels(config), ...responses, ...logged];
@@ -147,7 +150,7 @@ async function checkSecurity(
     if (!isAeronError(error, 'CONFIGURATION')) {
       throw error;
     }
-    return [found('error', error.message)];
+    return [finding('error', error.message)];
   }
 }
 
@@ -157,11 +160,11 @@ function checkKeys(
 ): Finding {
   if (role !== 'member' && !(role === 'replica' && config.isStandby) && config.members.length > 1) {
     const text = `the peers file does not list this node's key (${fingerprint}) as a member. The other members' peers files must list it.`;
-    return found('warning', text);
+    return finding('warning', text);
   }
   return memberCount < config.members.length && config.members.length > 1
-    ? found('warning', `the peers file has keys for ${memberCount} of ${config.members.length} members`)
-    : found(
+    ? finding('warning', `the peers file has keys for ${memberCount} of ${config.members.length} members`)
+    : finding(
         'ok',
         `this node has the key ${fingerprint}. It trusts members=${memberCount} replicas=${replicaCount} clients=${clientCount}`,
       );
@@ -172,19 +175,19 @@ function checkChannels(config: ConsensusModuleConfig): Finding[] {
     const security = ChannelUri.parse(config[name]).get('security', 'members');
     return security === 'members'
       ? []
-      : [found('warning', `${name} has security=${security}. Hosts that are not members can use this channel.`)];
+      : [finding('warning', `${name} has security=${security}. Hosts that are not members can use this channel.`)];
   });
 }
 
 async function tryHandshake(keys: KeyInspection, { memberId, address }: MemberAddress): Promise<Finding> {
   const peer = await keys.keyAt(address);
   return peer === undefined
-    ? found(
+    ? finding(
         'warning',
         `member ${memberId} did not respond to a handshake. It is not running, has no keys, or one of the two peers files ` +
           "is missing the other member's key. Run config doctor on that member.",
       )
-    : found('ok', `member ${memberId} responded with key ${peer}, and trusts this node`);
+    : finding('ok', `member ${memberId} responded with key ${peer}, and trusts this node`);
 }
 
 /** Collects recent security problems from the driver's error log, the only place that says why a peer was rejected. */
@@ -196,7 +199,7 @@ function loggedProblems({ aeronDirectoryName }: DriverConfig, platform: Platform
       const ageMs = platform.clock.epochMs() - lastMs;
       const problem = /\[SECURITY\w*\]: (?:WARN - )?(.*)/.exec(text)?.[1];
       if (problem !== undefined && ageMs < RECENT_MS) {
-        findings.push(found('warning', `${Math.round(ageMs / 1000)} s ago the driver logged: ${problem}`));
+        findings.push(finding('warning', `${Math.round(ageMs / 1000)} s ago the driver logged: ${problem}`));
       }
     });
     cnc.close();
@@ -209,7 +212,7 @@ function loggedProblems({ aeronDirectoryName }: DriverConfig, platform: Platform
   return findings.slice(-LOGGED_MAX);
 }
 
-function found(level: Finding['level'], text: string): Finding {
+function finding(level: Finding['level'], text: string): Finding {
   return { level, check: 'security', text };
 }
 

@@ -30,7 +30,7 @@ import { CLUSTER_KEY, findClusterCounter } from '../status/cluster-counter-detai
 import { readDiskWarning, readProblems } from '../status/readiness.ts';
 import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../status/service-metrics.ts';
 import type { NodeSources } from './node-defaults.ts';
-import type { Part } from './start-parts.ts';
+import type { Component } from './start-parts.ts';
 
 /**
  * The health of a node. A member is healthy even without a quorum, because restarting it would not bring the other
@@ -49,7 +49,7 @@ export async function serveNodeProbes(
   endpoint: string | undefined,
   sources: NodeSources,
   logger: Logger,
-): Promise<Part> {
+): Promise<Component> {
   const closed = new Promise<void>(() => undefined);
   if (endpoint === undefined) {
     return { closed, close: async () => undefined };

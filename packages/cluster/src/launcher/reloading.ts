@@ -10,7 +10,7 @@
  *
  * Between two reloads, `dev` sends `prepare`, so that the next threads have loaded our packages when they are needed.
  */
-import type { Part } from './start-parts.ts';
+import type { Component } from './start-parts.ts';
 
 export const RELOAD_MESSAGES = {
   loaded: 'loaded',
@@ -57,16 +57,16 @@ function sendAndAwait(report: string, request: string): Promise<void> {
 }
 
 /** A part that can be unloaded and loaded again without settling `closed`. */
-export class ReloadablePart implements Part {
+export class ReloadablePart implements Component {
   readonly closed: Promise<void>;
-  readonly #start: () => Promise<Part>;
+  readonly #start: () => Promise<Component>;
   #end: (end?: Promise<void>) => void = () => undefined;
-  #part: Part | undefined;
+  #part: Component | undefined;
   /** The latest call of `load` or `unload`. */
   #change: Promise<unknown> = Promise.resolve();
   #isClosing = false;
 
-  constructor(start: () => Promise<Part>) {
+  constructor(start: () => Promise<Component>) {
     this.#start = start;
     this.closed = new Promise((resolve) => {
       this.#end = resolve;

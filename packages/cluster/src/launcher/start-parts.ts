@@ -3,7 +3,7 @@ import { isRestartRequest } from '../protocol/restart-request.ts';
 
 /** Starts and closes the parts of a node: each part depends on the previous ones. */
 
-export interface Part {
+export interface Component {
   /** Settles when the part has exited. */
   readonly closed: Promise<void>;
   close(): Promise<void>;
@@ -17,8 +17,8 @@ export interface Part {
  *
  * @throws what the part throws.
  */
-export async function startParts(starts: readonly (() => Promise<Part>)[]): Promise<readonly Part[]> {
-  const parts: Part[] = [];
+export async function startParts(starts: readonly (() => Promise<Component>)[]): Promise<readonly Component[]> {
+  const parts: Component[] = [];
   for (const start of starts) {
     const starting = start();
     try {
@@ -37,14 +37,14 @@ export async function startParts(starts: readonly (() => Promise<Part>)[]): Prom
 }
 
 /** Closes all parts, even if one fails. */
-export async function closeInReverse(parts: readonly Part[]): Promise<void> {
+export async function closeInReverse(parts: readonly Component[]): Promise<void> {
   for (const part of [...parts].reverse()) {
     await part.close().catch(() => undefined); // the part has reported it to its own error handler
   }
 }
 
 /** Rejects when a running part exits, so that a starting part does not wait for it indefinitely. */
-function firstExit(parts: readonly Part[]): Promise<never> {
+function firstExit(parts: readonly Component[]): Promise<never> {
   return Promise.race(
     parts.map(async ({ closed }) => {
       await closed;
@@ -55,7 +55,7 @@ function firstExit(parts: readonly Part[]): Promise<never> {
 
 // Consensus module and services as one part of a node that can restart while driver and archive keep running.
 
-type Starts = readonly (() => Promise<Part>)[];
+type PartStarters = readonly (() => Promise<Component>)[];
 
 /**
  * Starts the parts. When one exits, all are closed. They start again if one of them threw a `restartRequest`.
@@ -63,7 +63,7 @@ type Starts = readonly (() => Promise<Part>)[];
  * @param plan is called for each start.
  * @throws what the parts throw in their first start.
  */
-export async function startRestartable(plan: () => Starts): Promise<Part> {
+export async function startRestartable(plan: () => PartStarters): Promise<Component> {
   let parts = await startParts(plan());
   let isClosing = false;
   let onClose = (): void => undefined;
@@ -94,7 +94,7 @@ export async function startRestartable(plan: () => Starts): Promise<Part> {
 }
 
 /** Wraps a part so that only a failure settles `closed`. In a cluster shutdown, the services exit before the module. */
-export function ignoreCleanExit(part: Part): Part {
+export function ignoreCleanExit(part: Component): Component {
   return { closed: part.closed.then(() => new Promise(() => undefined)), close: () => part.close() };
 }
 
@@ -102,7 +102,7 @@ export function ignoreCleanExit(part: Part): Part {
 const LAST_CYCLE_COUNT = 32;
 
 /** Wraps an invoked driver, so that the last message of its member is sent before the driver closes. */
-export function flushBeforeClose(driver: Part, invoker: { invoke(): number }): Part {
+export function flushBeforeClose(driver: Component, invoker: { invoke(): number }): Component {
   const close = async (): Promise<void> => {
     for (let i = 0; i < LAST_CYCLE_COUNT; i++) {
       invoker.invoke();
@@ -115,7 +115,7 @@ export function flushBeforeClose(driver: Part, invoker: { invoke(): number }): P
 /**
  * Waits until a part exits or the node closes, then closes all parts. @returns their errors, if the exit was a failure.
  */
-async function runUntilExit(parts: readonly Part[], closing: Promise<void>): Promise<unknown[]> {
+async function runUntilExit(parts: readonly Component[], closing: Promise<void>): Promise<unknown[]> {
   const failures: unknown[] = [];
   await Promise.race([closing, ...parts.map(({ closed }) => closed.catch((error) => failures.push(error)))]);
   const hasFailed = failures.length > 0;

@@ -122,7 +122,7 @@ export class ActiveMember {
     const settings = consensusSettings(shared, started.recording, random);
     const view = createConsensusRules(settings, recovered);
     this.view = view;
-    this.schedule = new MemberSchedule(slowJob, () => this.#advance());
+    this.schedule = new MemberSchedule(slowJob, () => this.#actOnInputs());
     const rules = new RuleRunner(view, this.#now, config.leaderHeartbeatIntervalNs, (effect) => this.#onEffect(effect));
     const log = this.#createLogDependencies(dependencies, started, rules);
     this.#logDependencies = log;
@@ -231,7 +231,7 @@ export class ActiveMember {
       hasJavaPeer,
       trySnapshot,
       releaseResponses: (serviceId, logPosition) => {
-        if (state.timers.expiries.knowsPositions && !serviceLink.send('ReleaseResponses', { serviceId, logPosition })) {
+        if (state.timers.expiries.hasPositions && !serviceLink.send('ReleaseResponses', { serviceId, logPosition })) {
           // Queue the message if the send fails, for example because the stream is full of queries.
           serviceLink.post('ReleaseResponses', { serviceId, logPosition });
         }
@@ -295,11 +295,11 @@ export class ActiveMember {
     const { config, serviceLink } = this.#logDependencies;
     const { schedule } = this;
     const pollInbox = (): number => {
-      // During an election, each message may block the thread to store a vote or a term. So check `#hasBlocked` after
-      // each message. Outside elections, read a whole batch.
-      const mustPause = this.view.electionState === 'CLOSED' ? undefined : this.#hasBlocked;
-      const count = this.#hasBlocked() ? 0 : inbox.poll(this.#inboxHandlers, mustPause);
-      if (this.#hasBlocked()) {
+      // During an election, each message may block the thread to store a vote or a term. So check `#isBlockedBySync`
+      // after each message. Outside elections, read a whole batch.
+      const mustPause = this.view.electionState === 'CLOSED' ? undefined : this.#isBlockedBySync;
+      const count = this.#isBlockedBySync() ? 0 : inbox.poll(this.#inboxHandlers, mustPause);
+      if (this.#isBlockedBySync()) {
         inboxJob.poll();
       }
       return count;
@@ -309,12 +309,12 @@ export class ActiveMember {
     serviceLink.wakes(schedule.addInput(() => serviceLink.poll(this.#serviceRouter), { repeats: true }));
     const ingressJob = schedule.addInput(() => this.#pollIngress(), { repeats: false });
     schedule.addInput(() => archive.poll(), { repeats: true });
-    schedule.startTicks(() => (this.#hasBlocked() ? 0 : rules.submit(TICK)), maxParkNs(config));
+    schedule.startTicks(() => (this.#isBlockedBySync() ? 0 : rules.submit(TICK)), maxParkNs(config));
     return ingressJob;
   }
 
   /** Whether a disk sync has blocked this duty cycle. If so, messages, ticks and tasks wait for the next cycle. */
-  readonly #hasBlocked = (): boolean => {
+  readonly #isBlockedBySync = (): boolean => {
     const { blockingCount } = this.#logDependencies.memberFiles;
     if (blockingCount !== this.#blockingCount) {
       this.#blockingCount = blockingCount;
@@ -332,24 +332,26 @@ export class ActiveMember {
       this.#reserve.onElection();
       this.#metrics.onElection();
     }
-    this.#actions.carryOut(effect);
+    this.#actions.execute(effect);
   }
 
   /** Acts on the inputs: appends or reads entries, and reports positions. @returns the work count. */
-  #advance(): number {
+  #actOnInputs(): number {
     const nowNs = this.#now.ns;
     const { reader, extension, submit } = this.#logDependencies;
     const { view } = this;
-    let workCount = this.#hasBlocked() ? 0 : this.#pollTasks();
+    let workCount = this.#isBlockedBySync() ? 0 : this.#pollTasks();
     const { isAppending } = view;
     if (isAppending) {
       if (this.#reserve.isUndecided) {
         this.#reserve.decide(nowNs);
       }
-      workCount += this.#reserve.isClosed ? 0 : this.#leaderAppender.poll() + this.#clients.connecting.poll(nowNs);
+      workCount += this.#reserve.isClosed
+        ? 0
+        : this.#leaderAppender.poll() + this.#clients.connectingClients.poll(nowNs);
     } else {
       workCount += reader.poll(view.pollLimit);
-      workCount += view.role === 'LEADER' ? 0 : this.#clients.connecting.poll(nowNs);
+      workCount += view.role === 'LEADER' ? 0 : this.#clients.connectingClients.poll(nowNs);
     }
     const progressCount = this.#reportProgress(nowNs);
     this.#clients.sendPendingEvents();

@@ -44,7 +44,7 @@ export class ConsensusModuleAgent implements Agent {
   /** Routes the requests of services and tools until the member is active. */
   readonly #startRouter: ServiceRouter;
   readonly #steps: StepReporter;
-  #starting: Task<StartedMember> | undefined;
+  #startTask: Task<StartedMember> | undefined;
   #member: ActiveMember | undefined;
   readonly #slowJob: Job;
   readonly #startJob: Job;
@@ -96,7 +96,7 @@ export class ConsensusModuleAgent implements Agent {
   }
 
   onClose(): void {
-    this.#starting?.return(undefined as never);
+    this.#startTask?.return(undefined as never);
     this.#dependencies.shared.pauses.close();
     if (!this.#hasFailed) {
       this.#member?.announceStop();
@@ -148,12 +148,12 @@ export class ConsensusModuleAgent implements Agent {
   /** Runs the start task. A member that can't start terminates. */
   #start(): number {
     const { shared, serviceLink } = this.#dependencies;
-    this.#starting ??= this.#newStart();
+    this.#startTask ??= this.#newStart();
     this.#startJob.poll();
     const workCount = serviceLink.poll(this.#startRouter);
     shared.aeron.conductorAgentInvoker?.invoke();
     try {
-      const { done, value } = this.#starting.next();
+      const { done, value } = this.#startTask.next();
       this.#steps.onStep(done === true ? undefined : value, shared.platform.clock.nanoTime());
       if (done === true) {
         this.#startJob.close();

@@ -43,14 +43,14 @@ export class ConsensusModule implements AsyncDisposable {
    * failure. The application need not attach a rejection handler.
    */
   readonly closed: Promise<void>;
-  readonly #running: RunningServer & { readonly invoker?: AgentInvoker };
+  readonly #runningServer: RunningServer & { readonly invoker?: AgentInvoker };
   readonly #agent: ConsensusModuleAgent;
 
   private constructor(config: ConsensusModuleConfig, running: RunningServer, agent: ConsensusModuleAgent) {
     this.#agent = agent;
     this.config = config;
     this.closed = running.closed;
-    this.#running = running;
+    this.#runningServer = running;
   }
 
   /**
@@ -122,7 +122,7 @@ export class ConsensusModule implements AsyncDisposable {
    * @throws ConfigurationError unless it was launched with `callingThread: 'invoked'`.
    */
   get invoker(): AgentInvoker {
-    const { invoker } = this.#running;
+    const { invoker } = this.#runningServer;
     if (invoker === undefined) {
       throw new ConfigurationError("only a module that was launched with callingThread='invoked' has an invoker");
     }
@@ -140,7 +140,7 @@ export class ConsensusModule implements AsyncDisposable {
    * @throws the error that made the module fail, as `closed` does.
    */
   close(): Promise<void> {
-    return this.#running.close();
+    return this.#runningServer.close();
   }
 
   /** Like `close`, for `await using`. */

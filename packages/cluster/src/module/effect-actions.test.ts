@@ -19,14 +19,14 @@ it('a snapshot ends although the member joins the live log meanwhile', () => {
   };
   const targets = { state: { sessions: { refresh: () => undefined } } };
   const actions = new EffectActions(dependencies as unknown as LogDependencies, targets as unknown as EffectTargets);
-  actions.carryOut({
+  actions.execute({
     type: 'takeSnapshot',
     isLast: false,
     leadershipTermId: 3,
     logPosition: 640,
     snapshotRecordingIds: [7],
   });
-  actions.carryOut({ type: 'addLiveLog' });
+  actions.execute({ type: 'addLiveLog' });
   actions.poll();
   expect(inputs).toEqual([{ type: 'snapshotEnded' }]);
   expect(errors).toEqual([expect.stringContaining('leadershipTermId=3')]);

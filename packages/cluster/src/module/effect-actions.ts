@@ -153,7 +153,7 @@ export class EffectActions {
     this.#operations.cancel();
   }
 
-  carryOut(effect: Effect): void {
+  execute(effect: Effect): void {
     const { catchupReplays, config, platform, recording, streams } = this.#dependencies;
     const { links, status, toggle } = this.#targets;
     if (effect.type !== 'storeTerm' && effect.type !== 'electionStateChanged') {

@@ -94,7 +94,7 @@ function start(onSend: (message: object) => void = nothing) {
     world,
     actions,
     probe: new RecoveryProbe(dependencies as never, links as never),
-    submit: new RuleRunner(new MemberHarness().rules, { ns: 0 } as never, 0, (effect) => actions.carryOut(effect))
+    submit: new RuleRunner(new MemberHarness().rules, { ns: 0 } as never, 0, (effect) => actions.execute(effect))
       .submit,
     /** Completes the last request to the archive. */
     respond(expected: object, relevantId = 0): void {
@@ -140,21 +140,21 @@ describe('the effects of the rules', () => {
   it('put a term on disk with its configuration, and with a time that distinguishes it from a placeholder term', () => {
     const { actions, afterPowerCut } = start();
     const term = { leadershipTermId: 3, termBaseLogPosition: END };
-    actions.carryOut({ type: 'storeTerm', ...term, configuration: { ...CONFIGURATION, termId: 3 } });
+    actions.execute({ type: 'storeTerm', ...term, configuration: { ...CONFIGURATION, termId: 3 } });
     const { record, recordingLog } = afterPowerCut();
     expect([recordingLog.terms.at(-1), record.configuration]).toMatchObject([{ ...term, timestamp: 2 }, { termId: 3 }]);
   });
 
   it.each([{ termId: 3 }, { changeTermId: 2 }])('put a configuration on disk if only %j is new', (change) => {
     const { actions, afterPowerCut } = start();
-    actions.carryOut({ type: 'storeConfiguration', configuration: { ...CONFIGURATION, ...change } });
+    actions.execute({ type: 'storeConfiguration', configuration: { ...CONFIGURATION, ...change } });
     expect(afterPowerCut().record.configuration).toMatchObject(change);
   });
 
   it('close all streams of a log, and report its end only when the recording has stopped', () => {
     const { actions, respond: response, catchupReplays, publisher, reader, rollBack, streams } = start();
     const stops = [catchupReplays.stopAll, streams.publication.close, streams.subscription.close];
-    actions.carryOut({ type: 'closeLog', commitPosition: 640, truncatePosition: -1, truncateTermId: -1 });
+    actions.execute({ type: 'closeLog', commitPosition: 640, truncatePosition: -1, truncateTermId: -1 });
     expect([actions.poll(), publisher.publication, reader.image]).toEqual([undefined, undefined, undefined]);
     expect(stops.map(({ mock }) => mock.calls.length)).toEqual([1, 1, 1]);
     expect(rollBack).toHaveBeenCalledWith(640);
@@ -164,7 +164,7 @@ describe('the effects of the rules', () => {
 
   it.each([0, 288])('truncate the recording first and the terms second, at position %i', (position) => {
     const { actions, afterPowerCut, respond: response, recordingLog, world } = start();
-    actions.carryOut({ type: 'closeLog', commitPosition: 0, truncatePosition: position, truncateTermId: 0 });
+    actions.execute({ type: 'closeLog', commitPosition: 0, truncatePosition: position, truncateTermId: 0 });
     actions.poll();
     response({ name: 'StopPositionRequest' }, END);
     expect([actions.poll(), recordingLog.terms.at(-1)?.leadershipTermId]).toEqual([undefined, 2]);
@@ -183,7 +183,7 @@ describe('the effects of the rules', () => {
   it('keep the stored commit position of a member that refuses to truncate its synced log', () => {
     const { actions, memberFiles, open } = start();
     memberFiles.recordCommit(END);
-    actions.carryOut({ type: 'truncationRefused', commonPosition: 640, reason: '' });
+    actions.execute({ type: 'truncationRefused', commonPosition: 640, reason: '' });
     expect(open().record.commitPosition).toBe(END);
   });
 });

@@ -17,7 +17,7 @@ export const CLAIM_LENGTH = Expect.integer(0, computeMaxMessageLength(TERM_MAX_L
 export class BoundedBuffers {
   #memory = new Uint8Array(MAX_CACHED_LENGTH);
   /** The most recently returned buffer, cached because messages often have the same length. */
-  #last = new AtomicBuffer(this.#memory);
+  #lastBuffer = new AtomicBuffer(this.#memory);
   readonly #byLength = new Map<number, AtomicBuffer>();
   readonly #header = new Header(0, 0);
   #headerBuffer = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH);
@@ -51,7 +51,9 @@ export class BoundedBuffers {
 
   #take(length: number): AtomicBuffer {
     // The memory is empty if the application has transferred it to another thread.
-    return length === this.#last.capacity && length < this.#memory.length ? this.#last : this.#takeUncached(length);
+    return length === this.#lastBuffer.capacity && length < this.#memory.length
+      ? this.#lastBuffer
+      : this.#takeUncached(length);
   }
 
   #takeUncached(length: number): AtomicBuffer {
@@ -66,7 +68,7 @@ export class BoundedBuffers {
         this.#byLength.set(length, buffer);
       }
     }
-    this.#last = buffer;
+    this.#lastBuffer = buffer;
     return buffer;
   }
 }

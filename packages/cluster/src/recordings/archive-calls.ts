@@ -2,7 +2,7 @@
 /** The requests that the cluster makes to an archive, as tasks. The caller polls the session, or uses `withArchive`. */
 
 import type { ArchiveClientConfig, RecordingDescriptor } from '@aeron/archive';
-import { findActiveRecording, listCorruption, protectRecordings, settled } from '@aeron/archive/internal';
+import { awaitDone, findActiveRecording, listCorruption, protectRecordings } from '@aeron/archive/internal';
 import { type ArchiveSession, AsyncConnect } from '@aeron/archive/low-level';
 import type { Aeron } from '@aeron/client';
 import { type Task, toError, until, watchProgress, withFields, withPolling } from '@aeron/core/internal';
@@ -16,13 +16,13 @@ export function* describeRecording(
   archive: ArchiveSession,
   recordingId: number,
 ): Task<RecordingDescriptor | undefined> {
-  const request = yield* settled('DESCRIBE_RECORDING', archive.request('ListRecordingRequest', { recordingId }));
+  const request = yield* awaitDone('DESCRIBE_RECORDING', archive.request('ListRecordingRequest', { recordingId }));
   return request.descriptors[0];
 }
 
 /** @returns the end of a recording, which may be active. */
 export function* recordedPosition(archive: ArchiveSession, recordingId: number): Task<number> {
-  return (yield* settled('ASK_POSITION', archive.request('MaxRecordedPositionRequest', { recordingId }))).relevantId;
+  return (yield* awaitDone('ASK_POSITION', archive.request('MaxRecordedPositionRequest', { recordingId }))).relevantId;
 }
 
 /**
@@ -33,8 +33,8 @@ export function* durablePosition(archive: ArchiveSession, recordingId: number): 
   const request = archive.request('DurablePositionRequest', { recordingId });
   try {
     // Detects support: a Java archive ignores DurablePositionRequest, but responds to this later request.
-    yield* settled('ASK_DURABLE', archive.request('StartPositionRequest', { recordingId }));
-    return request.isDone ? (yield* settled('ASK_DURABLE', request)).relevantId : undefined;
+    yield* awaitDone('ASK_DURABLE', archive.request('StartPositionRequest', { recordingId }));
+    return request.isDone ? (yield* awaitDone('ASK_DURABLE', request)).relevantId : undefined;
   } finally {
     archive.abandon(request);
   }
@@ -82,7 +82,7 @@ export function activePosition({ aeron, archiveId }: ArchiveSession, recordingId
 /** Waits until a recording has stopped. @returns its stop position. */
 export function* stoppedPosition(archive: ArchiveSession, recordingId: number): Task<number> {
   for (;;) {
-    const request = yield* settled('AWAIT_RECORDING_STOP', archive.request('StopPositionRequest', { recordingId }));
+    const request = yield* awaitDone('AWAIT_RECORDING_STOP', archive.request('StopPositionRequest', { recordingId }));
     if (request.relevantId >= 0) {
       return request.relevantId;
     }
@@ -92,22 +92,22 @@ export function* stoppedPosition(archive: ArchiveSession, recordingId: number): 
 
 /** Stops a recording that a killed process may have left active. @returns its stop position. */
 export function* stopRecording(archive: ArchiveSession, recordingId: number): Task<number> {
-  yield* settled('STOP_RECORDING', archive.request('StopRecordingByIdentityRequest', { recordingId }));
+  yield* awaitDone('STOP_RECORDING', archive.request('StopRecordingByIdentityRequest', { recordingId }));
   return yield* stoppedPosition(archive, recordingId);
 }
 
 export function* truncateRecording(archive: ArchiveSession, recordingId: number, position: number): Task<void> {
-  yield* settled('TRUNCATE_RECORDING', archive.request('TruncateRecordingRequest', { recordingId, position }));
+  yield* awaitDone('TRUNCATE_RECORDING', archive.request('TruncateRecordingRequest', { recordingId, position }));
 }
 
 /** Deletes the segment files before a position. */
 export function* purgeSegments(archive: ArchiveSession, recordingId: number, newStartPosition: number): Task<void> {
-  yield* settled('PURGE_SEGMENTS', archive.request('PurgeSegmentsRequest', { recordingId, newStartPosition }));
+  yield* awaitDone('PURGE_SEGMENTS', archive.request('PurgeSegmentsRequest', { recordingId, newStartPosition }));
 }
 
 /** Deletes a stopped recording. */
 export function* purgeRecording(archive: ArchiveSession, recordingId: number): Task<void> {
-  yield* settled('PURGE_RECORDING', archive.request('PurgeRecordingRequest', { recordingId }));
+  yield* awaitDone('PURGE_RECORDING', archive.request('PurgeRecordingRequest', { recordingId }));
 }
 
 /**

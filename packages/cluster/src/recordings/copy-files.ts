@@ -28,7 +28,7 @@ import {
 } from '../files/service-file-list.ts';
 import { problemsText, SourcePool } from './fetch-file.ts';
 import type { FileSource } from './file-sources.ts';
-import { type RepairResult, repairBlocks, synced } from './repair-blocks.ts';
+import { awaitSync, type RepairResult, repairBlocks } from './repair-blocks.ts';
 
 export interface CopiedFiles {
   readonly fileCount: number;
@@ -48,7 +48,7 @@ export class FileCopier {
   readonly #platform: Pick<Platform, 'clock' | 'files'>;
   readonly #clusterDirectory: string;
   /** The durable prefix of each file, by path, so that a retry does not repeat the work of a failed attempt. */
-  readonly #known = new Map<string, FilePrefix>();
+  readonly #durablePrefixes = new Map<string, FilePrefix>();
 
   /**
    * @param known the file lists of the valid snapshots in this directory. The bytes that they list are not read again,
@@ -58,7 +58,7 @@ export class FileCopier {
     this.#platform = platform;
     this.#clusterDirectory = clusterDirectory;
     for (const { directory, file } of this.#targetsOf(known)) {
-      this.#known.set(filePath(directory, file.name), file);
+      this.#durablePrefixes.set(filePath(directory, file.name), file);
     }
   }
 
@@ -104,7 +104,7 @@ export class FileCopier {
     }
     const parents = directories.slice(0, 1).flatMap((each) => [parentDirectory(each), this.#clusterDirectory]);
     for (const path of [...directories, ...parents]) {
-      yield* synced(files.startDirectorySync(path));
+      yield* awaitSync(files.startDirectorySync(path));
     }
     return copied;
   }
@@ -130,18 +130,18 @@ export class FileCopier {
       // Marks the file as unverified first, because a crash during the repair could leave a file that has the correct
       // length but contains holes.
       markFile(files, directory, file.name, 'unverified');
-      yield* synced(files.startDirectorySync(directory));
+      yield* awaitSync(files.startDirectorySync(directory));
     }
-    const onBadSector = (): void => void this.#known.delete(path);
+    const onBadSector = (): void => void this.#durablePrefixes.delete(path);
     const repaired = yield* repairBlocks(pool, { ...target, files, onBadSector }, corrupt);
-    if (prefix.length > 0 && !this.#known.has(path)) {
+    if (prefix.length > 0 && !this.#durablePrefixes.has(path)) {
       return yield* this.#repairFile(target, pool);
     }
     if (repaired.writtenLength === 0 && files.kind(path) === 'file') {
-      yield* synced(startFileSync(files, path));
+      yield* awaitSync(startFileSync(files, path));
     }
     if (repaired.missing.length === 0) {
-      this.#known.set(path, file);
+      this.#durablePrefixes.set(path, file);
       if (pool.sources.length > 0) {
         deleteIfPresent(files, filePath(directory, file.name, 'unverified'));
       }
@@ -152,7 +152,7 @@ export class FileCopier {
   #trustedPrefix({ directory, file }: Target): FilePrefix {
     const { files } = this.#platform;
     const path = filePath(directory, file.name);
-    const known = this.#known.get(path);
+    const known = this.#durablePrefixes.get(path);
     const isTrusted =
       known !== undefined &&
       (known.length < file.length || (known.length === file.length && known.checksum === file.checksum)) &&

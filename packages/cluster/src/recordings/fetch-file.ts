@@ -106,7 +106,7 @@ export class SourcePool {
 /** Receives bytes in file order. The function may keep the array. */
 type OnBytes = (position: number, bytes: Uint8Array) => void;
 
-export interface Fetched {
+export interface FetchResult {
   /** The ranges that no source delivered. */
   readonly missing: readonly ByteRange[];
   /** Why each source did not deliver the missing ranges. See `problemsText`. */
@@ -126,7 +126,7 @@ export interface FetchedFile {
   readonly isRetry?: boolean;
 }
 
-export function problemsText(problems: Fetched['problems']): string {
+export function problemsText(problems: FetchResult['problems']): string {
   return [...problems].map(([{ label }, problem]) => `${label}: ${problem}`).join('; ');
 }
 
@@ -140,9 +140,9 @@ export function* fetchFile(
   request: FetchedFile,
   prefix: FilePrefix,
   onBytes: OnBytes,
-): Task<Fetched> {
+): Task<FetchResult> {
   const { file } = request;
-  let result: Fetched = { missing: [], problems: new Map() };
+  let result: FetchResult = { missing: [], problems: new Map() };
   if (prefix.length >= file.length) {
     return { ...result, isPrefixForeign: prefix.length > file.length || prefix.checksum !== file.checksum };
   }
@@ -174,7 +174,7 @@ export function fetchBlockRange(
   request: FetchedFile,
   blockRange: BlockRange,
   onBytes: OnBytes,
-): Task<Fetched> {
+): Task<FetchResult> {
   return new BlockRangeFetch(pool, request, blockRange).run(onBytes);
 }
 
@@ -194,9 +194,9 @@ class BlockRangeFetch {
     this.#blockRange = blockRange;
   }
 
-  *run(onBytes: OnBytes): Task<Fetched> {
+  *run(onBytes: OnBytes): Task<FetchResult> {
     const { from, to } = this.#blockRange;
-    let result: Fetched = { missing: [], problems: new Map() };
+    let result: FetchResult = { missing: [], problems: new Map() };
     let checksum = this.#blockRange.previousChecksum;
     for (let position = from; position < to; ) {
       const problems = new Map(this.#request.without?.map((source) => [source, OTHER_INCARNATION]));

@@ -3,7 +3,7 @@
  * Where the files of services are copied from: the archives of other members, or a directory. See
  * docs/internals/recovery.md#service-files.
  */
-import { settled } from '@aeron/archive/internal';
+import { awaitDone } from '@aeron/archive/internal';
 import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, type Files, type Task, toError, until, withFields, withPolling } from '@aeron/core/internal';
@@ -57,7 +57,7 @@ export class ArchiveFileSource implements FileSource {
   readonly label: string;
   readonly #connect: () => AsyncConnect;
   readonly #clusterId: number;
-  #connecting: AsyncConnect | undefined;
+  #asyncConnect: AsyncConnect | undefined;
   #session: ArchiveSession | undefined;
   #failure: string | undefined;
 
@@ -93,8 +93,8 @@ export class ArchiveFileSource implements FileSource {
   poll(): boolean | string {
     try {
       if (this.#failure === undefined && this.#session === undefined) {
-        this.#connecting ??= this.#connect();
-        this.#session = this.#connecting.poll();
+        this.#asyncConnect ??= this.#connect();
+        this.#session = this.#asyncConnect.poll();
       }
       for (let count = 0; count < POLLS_PER_STEP && (this.#session?.poll() ?? 0) > 0; count++) {
         // The session is polled repeatedly, because the response to a read has many fragments.
@@ -112,7 +112,7 @@ export class ArchiveFileSource implements FileSource {
     const fields = { ...range, clusterId: this.#clusterId, fileName: storedName(name) };
     const request = (this.#session as ArchiveSession).request('ReadFileRequest', fields);
     try {
-      const bytes = Buffer.concat((yield* withPolling(this, settled('READ_FILE', request))).descriptors);
+      const bytes = Buffer.concat((yield* withPolling(this, awaitDone('READ_FILE', request))).descriptors);
       if (bytes.length > range.length) {
         throw new AeronError(
           'CLUSTER',
@@ -135,7 +135,7 @@ export class ArchiveFileSource implements FileSource {
   }
 
   close(): void {
-    this.#connecting?.close();
+    this.#asyncConnect?.close();
     this.#session?.close();
   }
 }

@@ -2,7 +2,7 @@
 /** A stream that the local archive records for the cluster: the log, its backup, or a snapshot. */
 
 import type { SourceLocationName } from '@aeron/archive';
-import { settled } from '@aeron/archive/internal';
+import { awaitDone } from '@aeron/archive/internal';
 import { type ArchiveRequest, type ArchiveSession, RecordingPos } from '@aeron/archive/low-level';
 import type { ExclusivePublication } from '@aeron/client';
 import { NULL_COUNTER_ID, NULL_VALUE } from '@aeron/client/low-level';
@@ -88,7 +88,7 @@ export class Recording {
 
   /** Completes when the archive has subscribed to the stream. */
   *subscribed(): Task<void> {
-    yield* settled('START_RECORDING', this.#request);
+    yield* awaitDone('START_RECORDING', this.#request);
   }
 
   /** Completes when the archive receives the stream. @returns the recording id. */
@@ -130,7 +130,7 @@ export class Recording {
     yield* until('START_RECORDING', () => this.#request.isDone || undefined);
     this.stop();
     if (this.#stopRequest !== undefined) {
-      yield* ignoreErrorCode('ARCHIVE', settled('STOP_RECORDING', this.#stopRequest)); // it may have stopped already
+      yield* ignoreErrorCode('ARCHIVE', awaitDone('STOP_RECORDING', this.#stopRequest)); // it may have stopped already
     }
   }
 

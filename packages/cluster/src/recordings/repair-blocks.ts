@@ -7,7 +7,7 @@ import { writeOverBadSectors } from '@aeron/archive/internal';
 import { type FileSync, type Files, startFileSync, type Task, until, withOpenFile } from '@aeron/core/internal';
 import { type BlockRange, blockRangesOutside, DISK_STEP } from '../files/file-block-reader.ts';
 import { deleteIfPresent, filePath, neededBlockRanges } from '../files/service-file-list.ts';
-import { type Fetched, type FetchedFile, fetchBlockRange, type SourcePool } from './fetch-file.ts';
+import { type FetchedFile, type FetchResult, fetchBlockRange, type SourcePool } from './fetch-file.ts';
 import type { FileSource } from './file-sources.ts';
 
 /**
@@ -29,7 +29,7 @@ interface RepairTarget extends FetchedFile {
   readonly onBadSector?: () => void;
 }
 
-export interface RepairResult extends Pick<Fetched, 'missing' | 'problems'> {
+export interface RepairResult extends Pick<FetchResult, 'missing' | 'problems'> {
   readonly writtenLength: number;
 }
 
@@ -52,11 +52,11 @@ export function* repairBlocks(
     };
   }
   if (result.writtenLength > 0) {
-    yield* synced(startFileSync(files, path));
+    yield* awaitSync(startFileSync(files, path));
     // Removes the marker that requests a repair. The service's next read detects any data that is still missing.
     deleteIfPresent(files, filePath(directory, file.name, 'needed'));
     if (isNew) {
-      yield* synced(files.startDirectorySync(directory));
+      yield* awaitSync(files.startDirectorySync(directory));
     }
   }
   return result;
@@ -116,7 +116,7 @@ function* fetchToMemory(pool: SourcePool, target: RepairTarget, blockRange: Bloc
   }
 }
 
-export function* synced(sync: FileSync): Task<void> {
+export function* awaitSync(sync: FileSync): Task<void> {
   yield* until('SYNC_FILES', () => sync.state !== 'pending' || undefined);
   if (sync.error !== undefined) {
     throw sync.error;

@@ -2,7 +2,7 @@
 /** Copies recordings and snapshots from another archive. */
 
 import type { RecordingDescriptor } from '@aeron/archive';
-import { replicationFields, settled } from '@aeron/archive/internal';
+import { awaitDone, replicationFields } from '@aeron/archive/internal';
 import type { ArchiveRequest, ArchiveSession } from '@aeron/archive/low-level';
 import type { CredentialsSupplier } from '@aeron/client/low-level';
 import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
@@ -121,7 +121,7 @@ export function* replicate(
     withFields`replication stalled: ${details}`,
   );
   try {
-    yield* settled('COPY_RECORDING', request);
+    yield* awaitDone('COPY_RECORDING', request);
     while (!hasEnded && failure === undefined) {
       copy.position = activePosition(archive, copy.dstRecordingId) ?? copy.position;
       checkProgress(copy.position);
@@ -233,7 +233,7 @@ function* listRecordings(archive: ArchiveSession, minRecordingId: number): Task<
   for (;;) {
     const fromRecordingId = (recordings.at(-1)?.recordingId ?? minRecordingId - 1) + 1;
     const request = archive.request('ListRecordingsRequest', { fromRecordingId, recordCount: PAGE_LENGTH });
-    const { descriptors } = yield* settled('LIST_RECORDINGS', request);
+    const { descriptors } = yield* awaitDone('LIST_RECORDINGS', request);
     recordings.push(...descriptors);
     if (descriptors.length < PAGE_LENGTH) {
       return recordings;

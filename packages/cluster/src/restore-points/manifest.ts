@@ -181,7 +181,7 @@ const SNAPSHOTS_AND_LOG_NAMES: StoredNames<SnapshotsAndLog> = {
   ],
 };
 
-const MANIFEST = storedCodec<PointFiles & Partial<RestorePoint>>({
+const MANIFEST_CODEC = storedCodec<PointFiles & Partial<RestorePoint>>({
   id: 'id',
   incarnation: 'incarnation',
   timeMs: 'timeMs',
@@ -199,7 +199,7 @@ const MANIFEST = storedCodec<PointFiles & Partial<RestorePoint>>({
 });
 
 export function encodeManifest(content: PointFiles): Uint8Array {
-  const json = JSON.stringify(MANIFEST.encode(content));
+  const json = JSON.stringify(MANIFEST_CODEC.encode(content));
   return Buffer.concat([FORMAT_HEADERS, Buffer.from(`${crc32(json)}\n${json}\n`)]);
 }
 
@@ -212,7 +212,7 @@ export function decodeManifest<Content extends PointFiles>(bytes: Uint8Array, pa
     return undefined;
   }
   try {
-    const content = MANIFEST.decode(JSON.parse(json)) as Content;
+    const content = MANIFEST_CODEC.decode(JSON.parse(json)) as Content;
     return isWellFormed(content) ? content : undefined;
   } catch {
     return undefined;

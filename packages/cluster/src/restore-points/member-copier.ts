@@ -40,7 +40,7 @@ export interface CopyDependencies extends BackupPlan, QueryDependencies {
 }
 
 /** Data that the backup already has, and need not copy again. */
-interface Copied {
+interface ExistingCopies {
   /** These parts are proven to belong to the member's log. */
   readonly logParts: readonly BackupPart[];
   readonly files: readonly PointFile[];
@@ -85,7 +85,7 @@ export class MemberCopier {
    *
    * @param mayFail whether to throw if the member does not respond, so that another attempt can try another member.
    */
-  *older(source: BackupSource, copied: Copied, mayFail: boolean): Task<SnapshotsAndLog | undefined> {
+  *older(source: BackupSource, copied: ExistingCopies, mayFail: boolean): Task<SnapshotsAndLog | undefined> {
     const report = (position: number, error: unknown): void =>
       this.#dependencies.print(
         `the restore point omits the log before position ${position}: ${toError(error).message}`,
@@ -143,7 +143,7 @@ export class MemberCopier {
   }
 
   /** @returns undefined if the state at the start of the log is not known. */
-  *#copyFrom(start: BackupSource, stopPosition: number, copied: Copied): Task<SnapshotsAndLog | undefined> {
+  *#copyFrom(start: BackupSource, stopPosition: number, copied: ExistingCopies): Task<SnapshotsAndLog | undefined> {
     const dependencies = this.#dependencies;
     const { backup, progress } = dependencies;
     const snapshots = yield* this.snapshots(start);

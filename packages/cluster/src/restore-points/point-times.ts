@@ -14,8 +14,8 @@ type PointTimes = Pick<RestorePoint, 'takenAtMs' | 'timeMs'>;
  * time.
  */
 export function agesMsOf(points: readonly PointTimes[]): number[] {
-  const byCluster = agesByOneClock(points.map(({ timeMs }) => timeMs));
-  const byBackup = agesByOneClock(points.map(({ takenAtMs, timeMs }) => takenAtMs ?? timeMs));
+  const byCluster = agesFromIntervals(points.map(({ timeMs }) => timeMs));
+  const byBackup = agesFromIntervals(points.map(({ takenAtMs, timeMs }) => takenAtMs ?? timeMs));
   return byCluster.map((ageMs, index) => Math.min(ageMs, byBackup[index] as number));
 }
 
@@ -23,7 +23,7 @@ export function agesMsOf(points: readonly PointTimes[]): number[] {
  * Adds up the intervals between the restore points. The largest interval is capped at `TRUSTED_INTERVAL_MS`, because it
  * may be a clock jump. If the backup runs on the machine of a single member, both clocks make the same jump.
  */
-function agesByOneClock(timesMs: readonly number[]): number[] {
+function agesFromIntervals(timesMs: readonly number[]): number[] {
   const agesMs: number[] = [];
   let [sumMs, maxMs] = [0, TRUSTED_INTERVAL_MS];
   let laterMs = timesMs.at(-1) ?? 0;

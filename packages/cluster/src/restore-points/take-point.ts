@@ -54,7 +54,7 @@ export interface RetryState {
   /** The id of the newest restore point of this run. It is the only point that the run may replace. */
   pointId: number | undefined;
   /** The number of attempts since `pointId` that failed while copying the log between that point and the snapshot. */
-  failedBridgeCount: number;
+  failedLogCopyCount: number;
   /** Whether an attempt failed since `pointId`. If so, a failure to copy the older log no longer fails the point. */
   hasFailed: boolean;
 }
@@ -79,7 +79,7 @@ export class RestorePointTaker {
   #base: BaseSnapshots | undefined;
   #fileSources: MemberSources | undefined;
   /** The newest restore point, if the log that is being copied continues it. */
-  #previous: RestorePoint | undefined;
+  #previousPoint: RestorePoint | undefined;
   /** The log position that the next restore point must reach. */
   #targetPosition = 0;
 
@@ -100,7 +100,7 @@ export class RestorePointTaker {
 
   close(): void {
     if (this.#base === undefined && this.#log !== undefined && this.#log.position < this.#snapshotPosition) {
-      this.#retryState.failedBridgeCount++;
+      this.#retryState.failedLogCopyCount++;
     }
     this.#log?.close();
     this.#archive?.close();
@@ -118,7 +118,7 @@ export class RestorePointTaker {
     const comparison = new LogComparison(dependencies, this.#archive, this.#source, this.#stream, this.#targetPosition);
     this.#lineage = yield* this.#findLineage(comparison);
     this.#copier = new MemberCopier(dependencies, this.#archive, this.#incarnation);
-    this.#previous = yield* this.#continuedPoint(comparison);
+    this.#previousPoint = yield* this.#continuedPoint(comparison);
     dependencies.progress.begin('backing up');
     const snapshots = yield* this.#copier.snapshots(this.#source);
     yield* this.#startLog();
@@ -206,7 +206,7 @@ export class RestorePointTaker {
     const { log } = point;
     const isKept = log.stopPosition >= this.#stream.startPosition && log.stopPosition <= this.#targetPosition;
     const isBridgeAbandoned =
-      log.stopPosition < this.#snapshotPosition && this.#retryState.failedBridgeCount >= MAX_FAILED_BRIDGE_COUNT;
+      log.stopPosition < this.#snapshotPosition && this.#retryState.failedLogCopyCount >= MAX_FAILED_BRIDGE_COUNT;
     if (!isKept || isBridgeAbandoned || (yield* backup.parts.findCorrupt(log.parts)).length > 0) {
       return undefined;
     }
@@ -220,7 +220,7 @@ export class RestorePointTaker {
 
   *#startLog(): Task<void> {
     const { backup, config, follows, progress } = this.#dependencies;
-    const position = this.#previous?.log.stopPosition ?? this.#snapshotPosition;
+    const position = this.#previousPoint?.log.stopPosition ?? this.#snapshotPosition;
     if (position < this.#stream.startPosition) {
       throw new AeronError(
         'LOG_GAP',
@@ -228,7 +228,7 @@ export class RestorePointTaker {
       );
     }
     this.#writer = new RecordingWriter(backup.parts, position);
-    this.#writer.parts = [...(this.#previous?.log.parts ?? [])];
+    this.#writer.parts = [...(this.#previousPoint?.log.parts ?? [])];
     this.#writer.splitPositions.add(this.#snapshotPosition);
     // Splits at the same positions as the newest restore point, so that re-copied parts repair corrupt ones in older
     // points.
@@ -274,7 +274,7 @@ export class RestorePointTaker {
   }
 
   *#withOlder(base: BaseSnapshots): Task<BaseSnapshots> {
-    const previous = this.#previous;
+    const previous = this.#previousPoint;
     // Only the first restore point in follow mode copies the older log, because later points are contiguous with it.
     // Otherwise, without purging, each manifest would list every part that the run has written.
     if (previous !== undefined && previous.id === this.#retryState.pointId) {
@@ -333,10 +333,10 @@ export class RestorePointTaker {
     if (checksAll && (yield* backup.parts.findCorrupt(partsOf(point))).length > 0) {
       throw new AeronError('FILE_ACCESS', 'a part of the restore point must be copied again');
     }
-    this.#previous = this.#store(point, checksAll);
-    Object.assign(this.#retryState, { pointId: this.#previous.id, failedBridgeCount: 0, hasFailed: false });
+    this.#previousPoint = this.#store(point, checksAll);
+    Object.assign(this.#retryState, { pointId: this.#previousPoint.id, failedLogCopyCount: 0, hasFailed: false });
     this.#writer.parts = partsWithin(this.#writer.parts, log.startPosition, Number.POSITIVE_INFINITY);
-    return this.#previous;
+    return this.#previousPoint;
   }
 
   /**
@@ -344,7 +344,7 @@ export class RestorePointTaker {
    */
   #store(point: RestorePoint, force: boolean): RestorePoint {
     const { backup } = this.#dependencies;
-    const previous = this.#previous;
+    const previous = this.#previousPoint;
     if (previous === undefined) {
       backup.add(point);
     } else if (previous.id !== this.#retryState.pointId || previous.log.startPosition !== point.log.startPosition) {

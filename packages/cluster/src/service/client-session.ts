@@ -170,18 +170,18 @@ export class SessionEgress {
   readonly #header = newSessionHeader();
   #headerTermId = -1;
   #headerTimestamp: number | bigint = 0;
-  /** The gateway session whose stream this relayed session uses. A gateway lists its sessions in `#relayed`. */
+  /** The gateway session whose stream this relayed session uses. A gateway lists its sessions in `#relayedSessions`. */
   readonly #gateway: SessionEgress | undefined;
-  #relayed: Set<SessionEgress> | undefined;
+  #relayedSessions: Set<SessionEgress> | undefined;
   #isLeader = false;
   #pending: PendingResource<Publication> | undefined;
   #publication: Publication | undefined;
-  #waiting: WaitingMessage[] = [];
+  #queuedMessages: WaitingMessage[] = [];
   #waitingLength = 0;
   /** Batches small responses to consecutive entries of this session. Used only while the queue is empty. */
   #batch: SessionBatch | undefined;
   /** Set while the session is closing, and `count` queued messages must still be sent first. */
-  #closing: { count: number; deadlineNs: number | undefined } | undefined;
+  #pendingClose: { count: number; deadlineNs: number | undefined } | undefined;
 
   constructor(dependencies: EgressDependencies, info: ClientSessionInfo, gateway?: SessionEgress) {
     this.#dependencies = dependencies;
@@ -200,7 +200,7 @@ export class SessionEgress {
 
   /** Whether the session shares its stream with others, and has only a few bytes waiting. */
   get hasSendPriority(): boolean {
-    return this.#waitingLength <= SHORT_QUEUE_LENGTH && (this.#gateway ?? this.#relayed) !== undefined;
+    return this.#waitingLength <= SHORT_QUEUE_LENGTH && (this.#gateway ?? this.#relayedSessions) !== undefined;
   }
 
   /**
@@ -229,8 +229,8 @@ export class SessionEgress {
     if (gateway === undefined || !gateway.#isLeader) {
       return;
     }
-    gateway.#relayed ??= new Set();
-    gateway.#relayed.add(this);
+    gateway.#relayedSessions ??= new Set();
+    gateway.#relayedSessions.add(this);
     this.#isLeader = true;
     this.#publication = gateway.#publication;
     this.#dependencies.busy.add(this);
@@ -238,11 +238,11 @@ export class SessionEgress {
 
   /** Closes the egress publication, because this member no longer leads or the client disconnected. */
   disconnect(): void {
-    for (const relayed of this.#relayed ?? []) {
+    for (const relayed of this.#relayedSessions ?? []) {
       relayed.disconnect();
     }
     if (this.#gateway !== undefined) {
-      this.#gateway.#relayed?.delete(this);
+      this.#gateway.#relayedSessions?.delete(this);
     }
     this.#isLeader = false;
     this.#batch?.clear();
@@ -250,10 +250,10 @@ export class SessionEgress {
     this.#pending?.cancel();
     this.#pending = undefined;
     this.#publication = undefined;
-    this.#waiting = [];
-    this.#count(-this.#waitingLength);
+    this.#queuedMessages = [];
+    this.#adjustQueuedBytes(-this.#waitingLength);
     this.#dependencies.busy.delete(this);
-    if (this.#closing !== undefined) {
+    if (this.#pendingClose !== undefined) {
       this.#postClose();
     }
   }
@@ -261,10 +261,10 @@ export class SessionEgress {
   /** Closes the session after the queued messages are sent, so that the module's close event cannot overtake them. */
   close(): void {
     this.#sendBatch();
-    if (this.#waiting.length === 0) {
+    if (this.#queuedMessages.length === 0) {
       this.#postClose();
     } else {
-      this.#closing = { count: this.#waiting.length, deadlineNs: undefined };
+      this.#pendingClose = { count: this.#queuedMessages.length, deadlineNs: undefined };
     }
   }
 
@@ -292,7 +292,7 @@ export class SessionEgress {
     if (batch === undefined) {
       this.#sendBatch();
     }
-    if (this.#waiting.length === 0 && this.#publication !== undefined && !isHolding) {
+    if (this.#queuedMessages.length === 0 && this.#publication !== undefined && !isHolding) {
       this.#setTermIdAndTimestamp(leadershipTermId, timestamp);
       if (batch?.add(this.#header.buffer, message, offset, length) === false) {
         this.#sendBatch();
@@ -324,13 +324,13 @@ export class SessionEgress {
       return;
     }
     const { busy, maxTotalLength, maxWaitingLength, waitingByOwner, waitingTotal } = this.#dependencies;
-    this.#waiting.push(message);
+    this.#queuedMessages.push(message);
     busy.add(this);
-    const ownersLength = this.#count(WAITING_OVERHEAD_LENGTH + message.bytes.length);
+    const ownersLength = this.#adjustQueuedBytes(WAITING_OVERHEAD_LENGTH + message.bytes.length);
     // If the flow control window is open, the first queued message waits only for the driver to reserve memory. So that
     // message does not count as unread by the client.
     const isWindowOpen = (this.#publication?.availableWindow ?? 0) > 0;
-    const unreadLength = this.#waitingLength - (isWindowOpen ? (this.#waiting[0]?.bytes.length ?? 0) : 0);
+    const unreadLength = this.#waitingLength - (isWindowOpen ? (this.#queuedMessages[0]?.bytes.length ?? 0) : 0);
     if (unreadLength > maxWaitingLength || ownersLength > SESSIONS_PER_CALLER * maxWaitingLength) {
       this.#closeSlowestOf(this.#owner());
     }
@@ -356,7 +356,7 @@ export class SessionEgress {
   }
 
   /** Adjusts the memory usage of queued messages. @returns the new total for all sessions of the owner. */
-  #count(changeLength: number): number {
+  #adjustQueuedBytes(changeLength: number): number {
     const { waitingByOwner, waitingTotal } = this.#dependencies;
     const owner = this.#owner();
     const length = (waitingByOwner.get(owner) ?? 0) + changeLength;
@@ -377,7 +377,7 @@ export class SessionEgress {
   /** Sends queued messages until the client applies back pressure. @returns the work count. */
   poll(nowNs: number): number {
     const sent = this.#sendWaiting(nowNs);
-    const closing = this.#closing;
+    const closing = this.#pendingClose;
     if (closing !== undefined) {
       closing.count -= sent;
       if (closing.count <= 0) {
@@ -392,7 +392,7 @@ export class SessionEgress {
   }
 
   #postClose(): void {
-    this.#closing = undefined;
+    this.#pendingClose = undefined;
     this.#dependencies.postClose(this.#info.clusterSessionId);
   }
 
@@ -403,7 +403,7 @@ export class SessionEgress {
       return 0;
     }
     let sent = 0;
-    for (const { bytes, leadershipTermId, timestamp, failedPosition } of this.#waiting) {
+    for (const { bytes, leadershipTermId, timestamp, failedPosition } of this.#queuedMessages) {
       this.#setTermIdAndTimestamp(leadershipTermId, timestamp);
       if (failedPosition > this.#dependencies.hold.releasedPosition || !this.#offer(publication, bytes)) {
         break;
@@ -411,12 +411,12 @@ export class SessionEgress {
       if (this.#publication === undefined) {
         return sent; // the session was closed
       }
-      this.#count(-WAITING_OVERHEAD_LENGTH - bytes.length);
+      this.#adjustQueuedBytes(-WAITING_OVERHEAD_LENGTH - bytes.length);
       sent++;
     }
-    this.#waiting.splice(0, sent);
+    this.#queuedMessages.splice(0, sent);
     const { busy } = this.#dependencies;
-    if (this.#waiting.length === 0) {
+    if (this.#queuedMessages.length === 0) {
       busy.delete(this);
     } else if (sent > 0 && this.#gateway !== undefined) {
       // Moves this session to the end of the set, so that the gateway's sessions use its stream round-robin.

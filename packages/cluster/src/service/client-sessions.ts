@@ -28,7 +28,7 @@ export class ClientSessions {
   #highestId = -1;
   #isSorted = true;
   /** The sessions that have queued messages or are connecting. */
-  readonly #busy = new Set<SessionEgress>();
+  readonly #busySessions = new Set<SessionEgress>();
   /** The session of the current run of consecutive entries. `#batchCount` counts those entries. */
   #batchSession: Entry | undefined;
   #batchCount = 0;
@@ -43,7 +43,7 @@ export class ClientSessions {
   ) {
     this.#egressDependencies = {
       ...dependencies,
-      busy: this.#busy,
+      busy: this.#busySessions,
       adding: new Set(),
       waitingByOwner: new Map(),
       waitingTotal: { length: 0 },
@@ -55,7 +55,7 @@ export class ClientSessions {
 
   /** Whether any session has messages to send, or is still connecting. */
   get isBusy(): boolean {
-    return this.#busy.size > 0;
+    return this.#busySessions.size > 0;
   }
 
   get count(): number {
@@ -89,18 +89,18 @@ export class ClientSessions {
 
   /** Yields the sessions in the order of their ids. */
   *values(): Generator<ClientSession, void> {
-    for (const { session } of this.#sorted()) {
+    for (const { session } of this.#sortedEntries()) {
       yield session;
     }
   }
 
   /** Returns the logged properties of each session, in the order of their ids. */
   infos(): ClientSessionInfo[] {
-    return Array.from(this.#sorted(), ({ info }) => info);
+    return Array.from(this.#sortedEntries(), ({ info }) => info);
   }
 
   /** Sorts the sessions lazily, so that opening one stays cheap. */
-  #sorted(): Iterable<Entry> {
+  #sortedEntries(): Iterable<Entry> {
     if (!this.#isSorted) {
       this.#entries = new Map([...this.#entries].sort(([a], [b]) => a - b));
       this.#isSorted = true;
@@ -168,12 +168,12 @@ export class ClientSessions {
   poll(nowNs: number): number {
     let workCount = 0;
     // Sends small responses first. On a gateway's stream, they would otherwise wait behind large ones.
-    if (this.#busy.size > 1) {
-      for (const egress of this.#busy) {
+    if (this.#busySessions.size > 1) {
+      for (const egress of this.#busySessions) {
         workCount += egress.hasSendPriority ? egress.poll(nowNs) : 0;
       }
     }
-    for (const egress of this.#busy) {
+    for (const egress of this.#busySessions) {
       workCount += egress.poll(nowNs);
     }
     return workCount;

@@ -50,7 +50,7 @@ export class DigestBuilder {
    * The digest at the position of the snapshot being written. Later digests are queued behind it, to keep the order.
    */
   #beforeSnapshot: ServiceDigest | undefined;
-  readonly #waiting: ServiceDigest[] = [];
+  readonly #pendingDigests: ServiceDigest[] = [];
 
   constructor({ serviceId, appVersion }: Origin, state: ServiceLogState, onDigest: (digest: ServiceDigest) => void) {
     this.#origin = { serviceId, appVersion };
@@ -124,7 +124,7 @@ export class DigestBuilder {
     if (this.#beforeSnapshot !== undefined) {
       this.#onDigest({ ...this.#beforeSnapshot, hasSnapshot, snapshotHash: this.#snapshotHash });
       this.#beforeSnapshot = undefined;
-      for (const digest of this.#waiting.splice(0)) {
+      for (const digest of this.#pendingDigests.splice(0)) {
         this.#onDigest(digest);
       }
     }
@@ -163,8 +163,8 @@ export class DigestBuilder {
       this.#postedPosition = this.#logPosition;
       if (this.#beforeSnapshot === undefined) {
         this.#onDigest(this.#digest());
-      } else if (this.#waiting.push(this.#digest()) > MAX_WAITING_COUNT) {
-        this.#waiting.shift();
+      } else if (this.#pendingDigests.push(this.#digest()) > MAX_WAITING_COUNT) {
+        this.#pendingDigests.shift();
       }
     }
   }

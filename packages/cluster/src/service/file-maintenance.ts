@@ -35,7 +35,7 @@ import type { ModuleLink } from './module-link.ts';
 import type { OnlineFileRepair } from './online-file-repair.ts';
 import type { ServiceIoObserver } from './service-io-observer.ts';
 
-const SUBJECT = 'files';
+const READINESS_SUBJECT = 'files';
 const CHECK_INTERVAL_NS = 50e6;
 /** Interval at which buffers are written and freed, so that an idle file holds no memory. */
 const FLUSH_INTERVAL_NS = 2e9;
@@ -88,7 +88,7 @@ export class FileMaintenance {
   #scrubAtNs: number;
   #scrub: Task<void> | undefined;
   #reportsAtNs = Number.NEGATIVE_INFINITY;
-  readonly #reported = new Set<string>();
+  readonly #reportedMessages = new Set<string>();
 
   constructor(dependencies: FileMaintenanceDependencies) {
     this.#dependencies = dependencies;
@@ -233,7 +233,7 @@ export class FileMaintenance {
     if (this.#retryAtNs === undefined) {
       const text = withFields`failed to write a service file, retrying: path=${filePath(store.directory, file.name)}`;
       onError(new AeronError('FILE_ACCESS', withFields`${text}: ${error.message}`, { cause: error }));
-      readiness.report(SUBJECT, 'FILE_ACCESS', "writes to the service's files are failing");
+      readiness.report(READINESS_SUBJECT, 'FILE_ACCESS', "writes to the service's files are failing");
     } else if (nowNs < this.#retryAtNs) {
       return false;
     }
@@ -244,7 +244,7 @@ export class FileMaintenance {
     }
     this.#retryAtNs = undefined;
     this.#flushAtNs = nowNs;
-    readiness.clear(SUBJECT);
+    readiness.clear(READINESS_SUBJECT);
     return true;
   }
 
@@ -396,8 +396,8 @@ export class FileMaintenance {
   }
 
   #reportOnce(text: string): void {
-    if (!this.#reported.has(text)) {
-      this.#reported.add(text);
+    if (!this.#reportedMessages.has(text)) {
+      this.#reportedMessages.add(text);
       this.#dependencies.onError(new AeronError('FILE_ACCESS', text));
     }
   }

@@ -77,7 +77,7 @@ export class FileStore {
   failure: { readonly file: StoredFile; readonly error: Error } | undefined;
   readonly #files: Files;
   /** The open descriptors, ordered from least to most recently used. */
-  readonly #open = new Map<StoredFile, OpenFile>();
+  readonly #openFiles = new Map<StoredFile, OpenFile>();
   #buffersLength = 0;
 
   constructor(files: Files, directory: string) {
@@ -180,15 +180,15 @@ export class FileStore {
   }
 
   #descriptorOf(file: StoredFile, mayCreate = false): OpenFile {
-    let open = this.#open.get(file);
+    let open = this.#openFiles.get(file);
     if (open === undefined) {
-      if (this.#open.size >= MAX_OPEN_COUNT) {
-        this.release(this.#open.keys().next().value as StoredFile);
+      if (this.#openFiles.size >= MAX_OPEN_COUNT) {
+        this.release(this.#openFiles.keys().next().value as StoredFile);
       }
       open = file.writtenLength === 0 ? this.#openNew(file) : this.#openExisting(file, mayCreate);
     }
-    this.#open.delete(file);
-    this.#open.set(file, open);
+    this.#openFiles.delete(file);
+    this.#openFiles.set(file, open);
     return open;
   }
 
@@ -216,7 +216,7 @@ export class FileStore {
    * Closes all files without writing their buffers. Nothing is lost, because a replay of the log restores those bytes.
    */
   close(): void {
-    for (const file of this.#open.keys()) {
+    for (const file of this.#openFiles.keys()) {
       this.release(file);
     }
   }
@@ -312,8 +312,8 @@ export class FileStore {
 
   /** Closes the file's descriptor, so that the next access reopens it by name. */
   release(file: StoredFile): void {
-    const open = this.#open.get(file);
-    this.#open.delete(file);
+    const open = this.#openFiles.get(file);
+    this.#openFiles.delete(file);
     try {
       open?.close();
     } catch (error) {

@@ -2,7 +2,7 @@
 /** Makes a member not ready while its service lags far behind the committed log. */
 import { EXPECTED_WAIT_MS, type Readiness } from '../status/readiness.ts';
 
-const SUBJECT = 'lag';
+const READINESS_SUBJECT = 'lag';
 const LAG_CHECK_INTERVAL_NS = 100_000_000;
 const MAX_LAG_SECONDS = 3;
 /**
@@ -33,13 +33,13 @@ export class LagMonitor {
     const lagNs = nowNs - this.#markNs;
     if (commitPosition === undefined || logPosition >= this.#markPosition) {
       if (commitPosition === undefined || lagNs < CAUGHT_UP_NS) {
-        this.#readiness.clear(SUBJECT);
+        this.#readiness.clear(READINESS_SUBJECT);
       }
       this.#markPosition = commitPosition ?? 0;
       this.#markNs = nowNs;
     } else if (lagNs >= MAX_LAG_SECONDS * 1e9) {
       this.#readiness.report(
-        SUBJECT,
+        READINESS_SUBJECT,
         'SERVICE_LAGGING',
         `its service is more than ${MAX_LAG_SECONDS} s behind the committed log`,
         nowNs < this.#startEndNs,

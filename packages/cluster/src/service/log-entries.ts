@@ -36,7 +36,7 @@ import {
   acceptsAppVersion,
   incompatibleVersionText,
   isSameMinor,
-  mayGiveOtherResults,
+  mayComputeDifferently,
 } from '../config/versions.ts';
 import { BoundedBuffers } from '../protocol/bounded-buffers.ts';
 import { enumNames } from '../protocol/enum-names.ts';
@@ -313,7 +313,7 @@ export class LogReader {
 
 // `VersionMonitor` rejects or warns about entries logged under another version, whose results could change.
 
-const SUBJECT = 'version';
+const READINESS_SUBJECT = 'version';
 const UPGRADE_ADVICE =
   'roll back to the log\'s version, stop the cluster with "cluster-tool CLUSTER_DIR shutdown" on the leader, which takes a snapshot, and upgrade all members';
 /**
@@ -345,10 +345,10 @@ class VersionMonitor {
       this.#readyAtNs = nowNs + VOTE_DURATION_NS;
       const text =
         'it is waiting for the other members to compare its results with theirs, because they run another service version';
-      readiness.report(SUBJECT, 'SERVICE_VERSION_MISMATCH', text, true);
+      readiness.report(READINESS_SUBJECT, 'SERVICE_VERSION_MISMATCH', text, true);
     } else if (nowNs >= this.#readyAtNs) {
       this.#readyAtNs = Number.POSITIVE_INFINITY;
-      readiness.clear(SUBJECT);
+      readiness.clear(READINESS_SUBJECT);
     }
   }
 
@@ -365,7 +365,7 @@ class VersionMonitor {
   #onOtherVersion(logPosition: number): void {
     const { appVersion } = this.#rule;
     const details = withFields`appVersion=${formatVersion(appVersion)} logVersion=${formatVersion(this.logVersion)} logPosition=${logPosition}`;
-    if (mayGiveOtherResults(this.#rule, this.logVersion)) {
+    if (mayComputeDifferently(this.#rule, this.logVersion)) {
       throw new AgentTerminationError(
         joinMessages([
           withFields`the service rejects entries from a different minor version, because the results of already acknowledged calls could change: ${details}.`,

@@ -10,7 +10,7 @@ import { formatIngressEndpoints, memberFromEndpoints, parseClusterMembers } from
 import { consensusModuleSettings } from '../config/consensus-module-config.ts';
 import type { Cluster } from './cluster.ts';
 
-const SHORT_TERM = 'term-length=64k';
+const SMALL_TERM_PARAMETER = 'term-length=64k';
 
 /** A member's view of its cluster's membership. */
 export interface Membership {
@@ -58,9 +58,9 @@ export function membershipOf({ aeron, context, announcedMembers: announced }: Cl
     errorHandler: onError,
     clientName: `member-${memberId}`,
     ingressStreamId,
-    ingressChannel: ingressChannel === 'aeron:udp' ? `aeron:udp?${SHORT_TERM}` : ingressChannel,
+    ingressChannel: ingressChannel === 'aeron:udp' ? `aeron:udp?${SMALL_TERM_PARAMETER}` : ingressChannel,
     ...(!hasOwnEndpoint && { ingressEndpoints: formatIngressEndpoints(members) }),
-    egressChannel: `aeron:udp?endpoint=${self.ingressEndpoint.replace(/(?<=:)\d+$/, '0')}|${SHORT_TERM}`,
+    egressChannel: `aeron:udp?endpoint=${self.ingressEndpoint.replace(/(?<=:)\d+$/, '0')}|${SMALL_TERM_PARAMETER}`,
   };
   return { memberId, voterIds: members.map(({ id }) => id), clientOptions };
 }

@@ -49,7 +49,7 @@ export class ModuleLink {
   readonly #header = newSessionHeader();
   readonly #buffer = AtomicBuffer.allocate(REQUEST_LENGTH);
   readonly #costs = new ServiceCostsFlyweight();
-  readonly #waiting: (() => number)[] = [];
+  readonly #offerQueue: (() => number)[] = [];
   #nextAckId = 0;
   #timerEventCount = 0;
 
@@ -61,7 +61,7 @@ export class ModuleLink {
 
   /** Whether no message is queued. */
   get isFlushed(): boolean {
-    return this.#waiting.length === 0;
+    return this.#offerQueue.length === 0;
   }
 
   /** The maximum message length for `offer`. */
@@ -82,7 +82,7 @@ export class ModuleLink {
       !(this.isFlushed && this.#isAccepted(offerWithHeader(this.#header, this.#publication, bytes, offset, length)))
     ) {
       const copy = cloneMessage(bytes, offset, length);
-      this.#waiting.push(() => offerWithHeader(this.#header, this.#publication, copy));
+      this.#offerQueue.push(() => offerWithHeader(this.#header, this.#publication, copy));
     }
   }
 
@@ -93,7 +93,7 @@ export class ModuleLink {
       return;
     }
     const copy = this.#buffer.bytes.slice(0, encodedLength);
-    this.#waiting.push(() => this.#publication.offer(copy));
+    this.#offerQueue.push(() => this.#publication.offer(copy));
   }
 
   /** Acknowledges a log position. `relevantId` is a snapshot's recording id, the client id at startup, or else -1. */
@@ -139,8 +139,12 @@ export class ModuleLink {
   /** Sends queued messages until the module applies back pressure. @returns the number of messages sent. */
   flush(): number {
     let sent = 0;
-    for (let offer = this.#waiting[0]; offer !== undefined && this.#isAccepted(offer()); offer = this.#waiting[0]) {
-      this.#waiting.shift();
+    for (
+      let offer = this.#offerQueue[0];
+      offer !== undefined && this.#isAccepted(offer());
+      offer = this.#offerQueue[0]
+    ) {
+      this.#offerQueue.shift();
       sent++;
     }
     return sent;

@@ -81,7 +81,7 @@ class UnverifiedFile {
    */
   isOnlyReported = false;
   /** The corrupt ranges that scans have found since the last check started. */
-  scanned = NO_RANGES;
+  scannedRanges = NO_RANGES;
   corrupt: readonly BlockRange[] = [];
   /** The ranges that the last attempt could not repair, and the other members' responses to that attempt. */
   unrepairedRanges = NO_RANGES;
@@ -90,13 +90,13 @@ class UnverifiedFile {
   /** Set when the running attempt's results are stale, so that another attempt follows immediately. */
   mustRetry = false;
   /** The ranges that the member could not repair when it started. Another restart would not repair them either. */
-  loaded = NO_RANGES;
+  loadedRanges = NO_RANGES;
   /** A replay of the log can't rewrite any part of the file before this position. */
   unwritableEnd = 0;
   /** The end of the range for which a rewrite from the log was requested. Set until the module responds. */
   requestedEnd: number | undefined;
   problem = 'blocks are corrupt';
-  reported = NO_RANGES;
+  reportedRanges = NO_RANGES;
   reportedLoss = '';
   foundNs = 0;
   retryAtNs = 0;
@@ -128,7 +128,8 @@ export class OnlineFileRepair implements CorruptionListener {
     const unverified = this.#unverifiedFiles.get(name);
     // Merges adjacent corrupt ranges, because the caller sees them as one range and may abandon all of it.
     const blockRange =
-      unverified && rangeAt(unverified.scanned.reduce<readonly ByteRange[]>(addRange, unverified.corrupt), position);
+      unverified &&
+      rangeAt(unverified.scannedRanges.reduce<readonly ByteRange[]>(addRange, unverified.corrupt), position);
     if (
       unverified === undefined ||
       blockRange === undefined ||
@@ -175,9 +176,9 @@ export class OnlineFileRepair implements CorruptionListener {
       existing.isOnlyReported = false;
       this.retryRepair(name);
     }
-    for (const range of subtractAll(subtractAll(ranges, existing?.corrupt ?? []), existing?.scanned ?? [])) {
+    for (const range of subtractAll(subtractAll(ranges, existing?.corrupt ?? []), existing?.scannedRanges ?? [])) {
       const unverified = this.#scheduleCheck(name);
-      unverified.scanned = addRange(unverified.scanned, range);
+      unverified.scannedRanges = addRange(unverified.scannedRanges, range);
     }
   }
 
@@ -189,9 +190,9 @@ export class OnlineFileRepair implements CorruptionListener {
 
   /** Registers a corrupt file that the member could not repair at startup. */
   onLoaded({ file, corrupt, problem }: IncompleteFile): void {
-    const info = { corrupt, problem, loaded: corrupt, unwritableEnd: corrupt.at(-1)?.to ?? 0 };
+    const info = { corrupt, problem, loadedRanges: corrupt, unwritableEnd: corrupt.at(-1)?.to ?? 0 };
     Object.assign(this.#scheduleCheck(file.name), info);
-    this.#mark(file.name, 'unverified');
+    this.#writeMarkerFile(file.name, 'unverified');
   }
 
   retryRepair(name: string): void {
@@ -215,11 +216,11 @@ export class OnlineFileRepair implements CorruptionListener {
     const { config, state, store, ioObserver } = this.#dependencies;
     const problem = `the service needs a file block that is corrupt: position=${position}`;
     const text = fileCorruptionText(store.directory, name, problem);
-    const isNew = rangeAt(this.#unverifiedFiles.get(name)?.loaded ?? [], position) === undefined;
+    const isNew = rangeAt(this.#unverifiedFiles.get(name)?.loadedRanges ?? [], position) === undefined;
     const voters = state.members === undefined ? [] : parseClusterMembers(state.members.voters);
     const canWait = voters.some(({ id }) => id !== state.members?.memberId);
     ioObserver.termination ??=
-      this.#mark(name, 'unverified') && (isNew || (canWait && this.#mark(name, 'needed')))
+      this.#writeMarkerFile(name, 'unverified') && (isNew || (canWait && this.#writeMarkerFile(name, 'needed')))
         ? restartRequest(text)
         : new AgentTerminationError(`${text}. ${fileFix(config.clusterDirectoryName)}. ${FIXES.RESTORE}`);
     throw ioObserver.termination;
@@ -229,7 +230,7 @@ export class OnlineFileRepair implements CorruptionListener {
   onLostWrites(name: string, problem: string): never {
     const { store, ioObserver } = this.#dependencies;
     ioObserver.termination ??= restartRequest(fileCorruptionText(store.directory, name, problem));
-    this.#mark(name, 'unverified');
+    this.#writeMarkerFile(name, 'unverified');
     throw ioObserver.termination;
   }
 
@@ -293,7 +294,7 @@ export class OnlineFileRepair implements CorruptionListener {
       for (;;) {
         const all = [...this.#unverifiedFiles.values()];
         const due = all.filter(({ needsCheck, retryAtNs }) => needsCheck || retryAtNs <= startNs);
-        const unverified = due.find(({ scanned }) => scanned.length > 0) ?? due[0];
+        const unverified = due.find(({ scannedRanges: scanned }) => scanned.length > 0) ?? due[0];
         if (unverified === undefined) {
           this.dueNs = all.reduce((dueNs, { retryAtNs }) => Math.min(dueNs, retryAtNs), Number.POSITIVE_INFINITY);
           return;
@@ -358,7 +359,7 @@ export class OnlineFileRepair implements CorruptionListener {
    */
   *#check(unverified: UnverifiedFile, isOnlyKnown = !unverified.needsCheck): Task<void> {
     const { onError, platform, store } = this.#dependencies;
-    const { file, scanned } = unverified;
+    const { file, scannedRanges: scanned } = unverified;
     const existing = unverified.corrupt.flatMap((each) => blockRangesOutside(each, file.abandoned));
     unverified.needsCheck &&= isOnlyKnown;
     const inspection = yield* inspectFile(
@@ -370,11 +371,11 @@ export class OnlineFileRepair implements CorruptionListener {
     store.release(file);
     unverified.corrupt = inspection.corrupt;
     unverified.problem = inspection.problem;
-    unverified.scanned = isOnlyKnown ? unverified.scanned : subtractAll(unverified.scanned, scanned);
+    unverified.scannedRanges = isOnlyKnown ? unverified.scannedRanges : subtractAll(unverified.scannedRanges, scanned);
     this.#updateCounter();
-    if (subtractAll(inspection.corrupt, unverified.reported).length > 0) {
-      unverified.reported = inspection.corrupt.reduce(addRange, unverified.reported);
-      this.#mark(file.name, 'unverified');
+    if (subtractAll(inspection.corrupt, unverified.reportedRanges).length > 0) {
+      unverified.reportedRanges = inspection.corrupt.reduce(addRange, unverified.reportedRanges);
+      this.#writeMarkerFile(file.name, 'unverified');
       const text = `${fileCorruptionText(store.directory, file.name, foundText(inspection))}; the member is searching for an intact copy`;
       onError(new AeronError('FILE_CORRUPT', text));
     }
@@ -388,7 +389,7 @@ export class OnlineFileRepair implements CorruptionListener {
       return;
     }
     // The rewrite needs a restart. Mark the file first, because the mark tells the next start which file to repair.
-    if (end > unverified.unwritableEnd && link.hasExtendedProtocol && this.#mark(name, 'unverified')) {
+    if (end > unverified.unwritableEnd && link.hasExtendedProtocol && this.#writeMarkerFile(name, 'unverified')) {
       unverified.requestedEnd = end;
       link.post(new RewriteRequestFlyweight(), { serviceId: config.serviceId, end, name });
     } else if (unverified.reportedLoss !== plainText(rangesText(unverified.unrepairedRanges))) {
@@ -401,7 +402,7 @@ export class OnlineFileRepair implements CorruptionListener {
     }
   }
 
-  #onRepaired({ file, reported }: UnverifiedFile): void {
+  #onRepaired({ file, reportedRanges: reported }: UnverifiedFile): void {
     const { logger, onError, platform, store } = this.#dependencies;
     const repaired = subtractAll(reported, file.abandoned);
     this.#unverifiedFiles.delete(file.name);
@@ -424,7 +425,7 @@ export class OnlineFileRepair implements CorruptionListener {
   }
 
   /** Writes a marker file for the next start. @returns whether that succeeded. */
-  #mark(name: string, kind: 'unverified' | 'needed'): boolean {
+  #writeMarkerFile(name: string, kind: 'unverified' | 'needed'): boolean {
     const { onError, platform, store } = this.#dependencies;
     try {
       markFile(platform.files, store.directory, name, kind);

@@ -144,11 +144,11 @@ export class ServiceCallbacks {
     if (this.#ioObserver.onFailure()) {
       this.#dependencies.holdResponses();
     }
-    this.#failures.report(this.#current ?? 'an event loop callback', error, this.#caller());
+    this.#failures.report(this.#current ?? 'an event loop callback', error, this.#currentCaller());
   }
 
   /** Identifies the caller of the running callback. Sessions with the same key or address are one caller. */
-  #caller(): string | undefined {
+  #currentCaller(): string | undefined {
     const session = this.#current !== undefined && HAS_SENDER.has(this.#current) ? this.sender : undefined;
     return session && (sessionOwner(session) ?? `session:${session.id}`);
   }

@@ -27,12 +27,12 @@ export class ClusteredServiceContainer implements AsyncDisposable {
    * the member. It rejects with the service's error if the service failed. The promise needs no rejection handler.
    */
   readonly closed: Promise<void>;
-  readonly #running: RunningServer & { readonly invoker?: AgentInvoker };
+  readonly #runningServer: RunningServer & { readonly invoker?: AgentInvoker };
 
   private constructor(config: ContainerConfig, running: RunningServer) {
     this.config = config;
     this.closed = running.closed;
-    this.#running = running;
+    this.#runningServer = running;
   }
 
   /**
@@ -64,7 +64,7 @@ export class ClusteredServiceContainer implements AsyncDisposable {
    * @throws ConfigurationError unless it was launched with `callingThread: 'invoked'`.
    */
   get invoker(): AgentInvoker {
-    const { invoker } = this.#running;
+    const { invoker } = this.#runningServer;
     if (invoker === undefined) {
       throw new ConfigurationError("only a service that was launched with callingThread='invoked' has an invoker");
     }
@@ -77,7 +77,7 @@ export class ClusteredServiceContainer implements AsyncDisposable {
    * @throws the error that made the container fail, as `closed` does.
    */
   close(): Promise<void> {
-    return this.#running.close();
+    return this.#runningServer.close();
   }
 
   /** Like `close`, for `await using`. */

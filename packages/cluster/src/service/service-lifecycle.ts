@@ -205,7 +205,7 @@ export class ServiceLifecycle {
         return found ?? (isSuperseded() ? 'OLD' : undefined);
       });
       if (image !== 'OLD') {
-        yield* this.#reach(request, image);
+        yield* this.#applyEntriesBefore(request, image);
       }
       if (image !== 'OLD' && !isSuperseded()) {
         log = { request, image };
@@ -231,7 +231,7 @@ export class ServiceLifecycle {
   }
 
   /** Applies all entries before the start of this log. */
-  *#reach({ logPosition }: JoinRequest, { joinPosition }: Image): Task<void> {
+  *#applyEntriesBefore({ logPosition }: JoinRequest, { joinPosition }: Image): Task<void> {
     const { state, aeron, archiveConfig } = this.#dependencies;
     const details = withFields`logPosition=${logPosition} joinPosition=${joinPosition} servicePosition=${state.logPosition}`;
     if (joinPosition > logPosition) {
@@ -263,7 +263,7 @@ export class ServiceLifecycle {
     });
     try {
       while (replay.image.position < toPosition) {
-        const fragments = yield* this.#readSome(replay.image, toPosition);
+        const fragments = yield* this.#applyBatch(replay.image, toPosition);
         if (fragments === 0 && replay.image.isClosed) {
           throw new AeronError('CLUSTER', withFields`the archive stopped the log replay: ${details}`);
         }
@@ -306,7 +306,7 @@ export class ServiceLifecycle {
     try {
       for (;;) {
         const endPosition = requests.join?.logPosition ?? request.maxLogPosition;
-        const fragments = yield* this.#readSome(image, endPosition);
+        const fragments = yield* this.#applyBatch(image, endPosition);
         yield* this.#serveRequests();
         if (fragments === 0 && this.#isOver(image, endPosition)) {
           break;
@@ -335,7 +335,7 @@ export class ServiceLifecycle {
   }
 
   /** Applies a batch of committed entries. @returns the number of fragments read. */
-  *#readSome(image: Image, endPosition: number): Task<number> {
+  *#applyBatch(image: Image, endPosition: number): Task<number> {
     const { reader, entries, files, link, callbacks, clock, meter, replayCost } = this.#dependencies;
     if (!link.isFlushed || (files.store.failure !== undefined && files.store.isFull)) {
       return 1; // there is more to read, but it must wait

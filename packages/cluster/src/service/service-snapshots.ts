@@ -176,7 +176,7 @@ export class ServiceSnapshots {
         'the service has no onTakeSnapshot; if it has no state, add an onTakeSnapshot that returns []',
       );
     }
-    const head = this.#head();
+    const head = this.#snapshotHead();
     const snapshot = callbacks.run('onTakeSnapshot', () => service.onTakeSnapshot?.());
     if (isBackgroundSnapshot(snapshot)) {
       const contents = toSnapshotSequence(snapshot.inBackground);
@@ -209,7 +209,7 @@ export class ServiceSnapshots {
   }
 
   /** Returns the head of the snapshot: its label, the client sessions, the file list and a pending marker. */
-  #head(): Omit<NewSnapshot, 'bodyLengths' | 'writeBody'> {
+  #snapshotHead(): Omit<NewSnapshot, 'bodyLengths' | 'writeBody'> {
     const { config, files, rollbackGuard, service, sessions, state } = this.#dependencies;
     const entries = sessions.infos().map((info): SnapshotEntry => ['ClientSession', info]);
     return {
@@ -336,7 +336,7 @@ class BodyWriter {
     }
     const iterator = contents[Symbol.asyncIterator]();
     for (;;) {
-      const { done, value } = yield* awaitPromise('AWAIT_SERVICE', this.#writeSome(iterator));
+      const { done, value } = yield* awaitPromise('AWAIT_SERVICE', this.#writeBatch(iterator));
       if (done) {
         return;
       }
@@ -350,7 +350,7 @@ class BodyWriter {
   }
 
   /** Writes a batch, to avoid one event loop iteration per message. @returns the first unwritten iterator result. */
-  async #writeSome(iterator: AsyncIterator<SnapshotMessage>): Promise<IteratorResult<SnapshotMessage>> {
+  async #writeBatch(iterator: AsyncIterator<SnapshotMessage>): Promise<IteratorResult<SnapshotMessage>> {
     const endPosition = this.#publication.position + LENGTH_PER_STEP;
     for (;;) {
       const next = await iterator.next();

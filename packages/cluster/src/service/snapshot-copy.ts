@@ -47,7 +47,7 @@ export class SnapshotCopy {
       }
     } else {
       const iterator = contents[Symbol.asyncIterator]();
-      while (!(yield* awaitPromise('AWAIT_SERVICE', this.#addSome(iterator)))) {
+      while (!(yield* awaitPromise('AWAIT_SERVICE', this.#copyBatch(iterator)))) {
         yield* this.#endStep();
       }
     }
@@ -72,7 +72,7 @@ export class SnapshotCopy {
   }
 
   /** Copies a batch, to avoid one event loop iteration per message. @returns true if the iterator has ended. */
-  async #addSome(iterator: AsyncIterator<SnapshotMessage>): Promise<boolean> {
+  async #copyBatch(iterator: AsyncIterator<SnapshotMessage>): Promise<boolean> {
     for (;;) {
       const { done, value } = await iterator.next();
       if (done === true || !this.#add(value)) {

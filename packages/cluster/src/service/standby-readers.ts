@@ -12,7 +12,9 @@ import type { ClientSession } from './client-session.ts';
 import { MAX_POLL_NS } from './log-entries.ts';
 import type { QueryDependencies } from './service-queries.ts';
 
-/** Maximum number of stored freshness marks (see `Mark`). If the service lags further, newer ones are dropped. */
+/**
+ * Maximum number of stored freshness marks (see `FreshnessMark`). If the service lags further, newer ones are dropped.
+ */
 const MAX_MARK_COUNT = 256;
 /** The limit for the waiting queries of one reader, in bytes. It allows 64 small queries. */
 const MAX_WAITING_LENGTH = 256 * 1024;
@@ -25,7 +27,7 @@ const CONGESTED_BYTES = 16 * 1024 * 1024;
 const CONGESTED_READER_BYTES = 4 * MIN_QUERY_LENGTH;
 
 /** A freshness mark: every entry that was committed at `timeMs` lies before `logPosition`. */
-interface Mark {
+interface FreshnessMark {
   readonly logPosition: number;
   readonly timeMs: number;
 }
@@ -54,7 +56,7 @@ export class StandbyReaders {
   readonly #dependencies: ReaderDependencies;
   readonly #readers = new Map<number, Reader>();
   /** The marks that the service has not reached yet. */
-  readonly #marks: Mark[] = [];
+  readonly #marks: FreshnessMark[] = [];
   /** The time of the last mark that the service has reached. All times come from the module's clock. */
   #currentAtMs = Number.NEGATIVE_INFINITY;
   #chunks: Uint8Array[] = [];
@@ -87,7 +89,7 @@ export class StandbyReaders {
     this.isBusy &&= this.hasReaders;
   }
 
-  onMark(mark: Mark): void {
+  onMark(mark: FreshnessMark): void {
     if (this.#marks.length < MAX_MARK_COUNT) {
       this.#marks.push(mark);
     }
@@ -172,8 +174,8 @@ export class StandbyReaders {
   }
 
   /**
-   * Passes a query to the service. A query that may wait is deferred until the service reaches its first `Mark`,
-   * because until then the state may be older than what the reader saw before a restart.
+   * Passes a query to the service. A query that may wait is deferred until the service reaches its first
+   * `FreshnessMark`, because until then the state may be older than what the reader saw before a restart.
    */
   #dispatch(reader: Reader, query: Query, mayWait: boolean): void {
     const { callbacks, service } = this.#dependencies;

@@ -109,7 +109,7 @@ export class SlewedClock {
 }
 
 /** What a member knows about one wall clock. */
-interface Reading {
+interface ClockReading {
   /** The wall clock minus this member's monotonic clock. */
   offsetMs: number;
   atMs: number;
@@ -132,9 +132,9 @@ export interface ClockFinding {
 export class WallClocks {
   readonly #memberId: number;
   #voters: Voters;
-  readonly #readings = new Map<number, Reading>();
+  readonly #readings = new Map<number, ClockReading>();
   /** The offset of this member's wall clock, ignoring forward steps that have not yet lasted for `STEP_ACCEPT_MS`. */
-  #lastingOffsetMs = Number.POSITIVE_INFINITY;
+  #stableOffsetMs = Number.POSITIVE_INFINITY;
   #steppedAtMs: number | undefined;
   #ownReadAtMs = 0;
 
@@ -184,7 +184,7 @@ export class WallClocks {
       return nowMs + (offsets.sort((left, right) => right - left)[Math.min(quorum, usableCount) - 1] as number);
     }
     const isAlone = (quorum === 1 || hasMissingClocks) && offsets.length > 0;
-    return isAlone ? nowMs + Math.min(this.#lastingOffsetMs, ...offsets) : undefined;
+    return isAlone ? nowMs + Math.min(this.#stableOffsetMs, ...offsets) : undefined;
   }
 
   /**
@@ -193,7 +193,7 @@ export class WallClocks {
    * @returns undefined if too few members have reported their time. For `hasMissingClocks`, see `agreedMs`.
    */
   aheadMs(clusterMs: number, nowMs: number, hasMissingClocks: boolean): number | undefined {
-    const ownAheadMs = clusterMs - nowMs - (this.#readings.get(this.#memberId) as Reading).offsetMs;
+    const ownAheadMs = clusterMs - nowMs - (this.#readings.get(this.#memberId) as ClockReading).offsetMs;
     if (ownAheadMs < MAX_SKEW_MS / 2) {
       return 0;
     }
@@ -231,13 +231,13 @@ export class WallClocks {
     return offsets;
   }
 
-  /** Updates `#lastingOffsetMs` from the local clock. Small forward steps are limited to `MAX_DRIFT_RATE`. */
+  /** Updates `#stableOffsetMs` from the local clock. Small forward steps are limited to `MAX_DRIFT_RATE`. */
   #onOwnOffset(offsetMs: number, nowMs: number): void {
-    const isStep = offsetMs - this.#lastingOffsetMs >= MAX_SKEW_MS / 2;
+    const isStep = offsetMs - this.#stableOffsetMs >= MAX_SKEW_MS / 2;
     const driftMs = isStep ? 0 : MAX_DRIFT_RATE * (nowMs - this.#ownReadAtMs);
     this.#steppedAtMs = isStep ? (this.#steppedAtMs ?? nowMs) : undefined;
     const hasPersisted = nowMs - (this.#steppedAtMs ?? nowMs) >= STEP_ACCEPT_MS;
-    this.#lastingOffsetMs = hasPersisted ? offsetMs : Math.min(offsetMs, this.#lastingOffsetMs + driftMs);
+    this.#stableOffsetMs = hasPersisted ? offsetMs : Math.min(offsetMs, this.#stableOffsetMs + driftMs);
     this.#ownReadAtMs = nowMs;
   }
 }

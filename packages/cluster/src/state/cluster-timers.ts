@@ -14,7 +14,7 @@ export class ClusterTimers {
   readonly expiries: Expiries;
   readonly #heap = new TimerHeap();
   /** Keyed by timer id, oldest first. */
-  readonly #uncommitted = new Map<bigint, UncommittedExpiry[]>();
+  readonly #uncommittedExpiries = new Map<bigint, UncommittedExpiry[]>();
   /**
    * The TimerEvents that were read before the local service scheduled their timers, by timer id. Used only for Java
    * services.
@@ -40,7 +40,9 @@ export class ClusterTimers {
     if (this.expiries.hasEnded(timer, logPosition)) {
       return;
     }
-    const expiry = this.#uncommitted.get(timer.correlationId)?.find((each) => expiresTimer(each, timer, logPosition));
+    const expiry = this.#uncommittedExpiries
+      .get(timer.correlationId)
+      ?.find((each) => expiresTimer(each, timer, logPosition));
     if (expiry === undefined) {
       this.#heap.schedule(timer);
     } else {
@@ -64,7 +66,7 @@ export class ClusterTimers {
 
   cancel(correlationId: bigint): void {
     this.#heap.cancel(correlationId);
-    for (const expiry of this.#uncommitted.get(correlationId) ?? []) {
+    for (const expiry of this.#uncommittedExpiries.get(correlationId) ?? []) {
       expiry.timer = undefined;
     }
   }
@@ -83,8 +85,8 @@ export class ClusterTimers {
       if (logPosition === undefined) {
         return false;
       }
-      const earlier = this.#uncommitted.get(correlationId) ?? [];
-      this.#uncommitted.set(correlationId, [...earlier, { correlationId, logPosition, timestamp: now, timer }]);
+      const earlier = this.#uncommittedExpiries.get(correlationId) ?? [];
+      this.#uncommittedExpiries.set(correlationId, [...earlier, { correlationId, logPosition, timestamp: now, timer }]);
       return true;
     });
   }
@@ -92,7 +94,7 @@ export class ClusterTimers {
   /** Called when a member that is not the leader reads a TimerEvent. */
   onTimerEvent(expiry: Expiry): void {
     const { correlationId } = expiry;
-    if (this.expiries.knowsPositions) {
+    if (this.expiries.hasPositions) {
       const timer = this.#heap.get(correlationId);
       if (timer !== undefined && expiresTimer(expiry, timer)) {
         this.#heap.cancel(correlationId);
@@ -104,13 +106,13 @@ export class ClusterTimers {
   }
 
   onCommit(commitPosition: number): void {
-    for (const [correlationId, expiries] of this.#uncommitted) {
+    for (const [correlationId, expiries] of this.#uncommittedExpiries) {
       while (expiries[0] !== undefined && expiries[0].logPosition <= commitPosition) {
         this.expiries.add(expiries[0]);
         expiries.shift();
       }
       if (expiries.length === 0) {
-        this.#uncommitted.delete(correlationId);
+        this.#uncommittedExpiries.delete(correlationId);
       }
     }
   }
@@ -118,12 +120,12 @@ export class ClusterTimers {
   /** Restores the timers whose expiry entries were still uncommitted when the leadership ended. */
   rollBack(commitPosition: number): void {
     this.onCommit(commitPosition);
-    for (const { timer } of [...this.#uncommitted.values()].flat()) {
+    for (const { timer } of [...this.#uncommittedExpiries.values()].flat()) {
       if (timer !== undefined) {
         this.#heap.schedule(timer);
       }
     }
-    this.#uncommitted.clear();
+    this.#uncommittedExpiries.clear();
   }
 
   /** Returns the timers for a snapshot, in an order that is the same on all members. */
@@ -153,7 +155,7 @@ function expiresTimer(expiry: Expiry, { deadline }: Timer, scheduledPosition = -
 /** The committed timer events that a service may not have reached in the log yet. */
 class Expiries {
   /** The latest event for each timer id, in log order. It supersedes earlier events with that id. */
-  readonly #latest = new Map<bigint, Expiry>();
+  readonly #latestExpiries = new Map<bigint, Expiry>();
   readonly #servicePositions: number[];
 
   constructor(serviceCount: number) {
@@ -161,23 +163,23 @@ class Expiries {
   }
 
   /** Whether all services report their log positions. Java services don't. */
-  get knowsPositions(): boolean {
+  get hasPositions(): boolean {
     return !this.#servicePositions.includes(-1);
   }
 
   get size(): number {
-    return this.#latest.size;
+    return this.#latestExpiries.size;
   }
 
   add(expiry: Expiry): void {
-    if (this.knowsPositions) {
-      this.#latest.delete(expiry.correlationId);
-      this.#latest.set(expiry.correlationId, expiry);
+    if (this.hasPositions) {
+      this.#latestExpiries.delete(expiry.correlationId);
+      this.#latestExpiries.set(expiry.correlationId, expiry);
     }
   }
 
   hasEnded(timer: Timer, scheduledPosition: number): boolean {
-    const expiry = this.#latest.get(timer.correlationId);
+    const expiry = this.#latestExpiries.get(timer.correlationId);
     return expiry !== undefined && expiresTimer(expiry, timer, scheduledPosition);
   }
 
@@ -187,11 +189,11 @@ class Expiries {
       this.#servicePositions[serviceId] = logPosition;
     }
     const slowest = Math.min(...this.#servicePositions);
-    for (const expiry of this.#latest.values()) {
+    for (const expiry of this.#latestExpiries.values()) {
       if (expiry.logPosition > slowest) {
         break;
       }
-      this.#latest.delete(expiry.correlationId);
+      this.#latestExpiries.delete(expiry.correlationId);
     }
   }
 }

@@ -159,14 +159,14 @@ export function gatewayIdOf({ responseChannel }: { readonly responseChannel: str
 /** The ids of reader sessions start here. The ids of sessions in the log count from 1, and never get this high. */
 const FIRST_READER_ID = 2 ** 52;
 const ID_SPACING = 2 ** 19;
-const PREFIX = 'reader ';
+const READER_PREFIX = 'reader ';
 
 export function asReader(clientInfo: string): string {
-  return PREFIX + clientInfo;
+  return READER_PREFIX + clientInfo;
 }
 
 export function isReaderInfo(clientInfo: string): boolean {
-  return clientInfo.startsWith(PREFIX);
+  return clientInfo.startsWith(READER_PREFIX);
 }
 
 export function isReaderId(clusterSessionId: number): boolean {
@@ -197,7 +197,7 @@ export type SessionName = Pick<SessionIdentity, 'clusterSessionId' | 'correlatio
 const REPLACES = / replaces session (\d{1,15})\/(\d{1,16})$/;
 const FIRST_TERM = /\bfirstTermId=(\d{1,15})$/;
 const MAX_MESSAGE = /,maxMessageLength=(\d{1,10})\b/;
-const INCARNATION = /,incarnationId=([0-9a-f]{12,14})\b/;
+const INCARNATION_PATTERN = /,incarnationId=([0-9a-f]{12,14})\b/;
 
 /** Appends the old session's id and secret to the client info of a connect request. */
 export function withReplacedSession(clientInfo: string, { clusterSessionId, correlationId }: SessionName): string {
@@ -227,11 +227,11 @@ export function withIncarnationId(text: string, incarnationId: string | undefine
 }
 
 export function incarnationIdOf(text: string): string | undefined {
-  return INCARNATION.exec(text)?.[1];
+  return INCARNATION_PATTERN.exec(text)?.[1];
 }
 
 export function withoutIncarnationId(text: string): string {
-  return text.replace(INCARNATION, '');
+  return text.replace(INCARNATION_PATTERN, '');
 }
 
 export function withMaxMessageLength(clusterInfo: string, length: number | undefined): string {

@@ -52,7 +52,7 @@ export class SessionTable {
   /** The next session id according to the committed log, ignoring rejected requests and uncommitted sessions. */
   #committedNextId = 1;
   /** The open sessions whose entries may not be committed yet. A commit checks only these. */
-  readonly #uncommitted = new Set<MutableSession>();
+  readonly #uncommittedSessions = new Set<MutableSession>();
   #stateChangeMs = Number.NEGATIVE_INFINITY;
 
   constructor(limits: ClientSessionLimits) {
@@ -121,7 +121,7 @@ export class SessionTable {
     const session = this.#sessions.get(clusterSessionId);
     if (session !== undefined) {
       this.#sessions.delete(clusterSessionId);
-      this.#uncommitted.delete(session);
+      this.#uncommittedSessions.delete(session);
       this.#closed.push({ session, closedLogPosition });
       if (this.#direct.delete(clusterSessionId)) {
         this.#addRecentlyClosed(session);
@@ -211,13 +211,13 @@ export class SessionTable {
       }
       return !isCommitted;
     });
-    if (this.#uncommitted.size === 0) {
+    if (this.#uncommittedSessions.size === 0) {
       return;
     }
-    for (const session of this.#uncommitted) {
+    for (const session of this.#uncommittedSessions) {
       if (session.openedLogPosition <= commitPosition) {
         this.#commitId(session);
-        this.#uncommitted.delete(session);
+        this.#uncommittedSessions.delete(session);
       }
     }
   }
@@ -236,7 +236,7 @@ export class SessionTable {
     const lost = [...this.#sessions.values()].filter(({ openedLogPosition }) => openedLogPosition > commitPosition);
     for (const session of lost) {
       const { clusterSessionId } = session;
-      this.#uncommitted.delete(session);
+      this.#uncommittedSessions.delete(session);
       this.#direct.delete(clusterSessionId);
       this.#sessions.delete(clusterSessionId);
     }
@@ -277,7 +277,7 @@ export class SessionTable {
   }
 
   #add(session: MutableSession): void {
-    this.#uncommitted.add(session);
+    this.#uncommittedSessions.add(session);
     this.#sessions.set(session.clusterSessionId, session);
     if (gatewayIdOf(session) === undefined) {
       this.#direct.set(session.clusterSessionId, session);

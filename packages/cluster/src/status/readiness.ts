@@ -45,7 +45,7 @@ interface OpenProblem {
   readonly isWarned: boolean;
   readonly elapsedMs: () => number;
   /** For each code that the subject had, a callback that logs its resolution. */
-  readonly ends: Map<ProblemCode, () => void>;
+  readonly resolutionLoggers: Map<ProblemCode, () => void>;
 }
 
 export class Readiness {
@@ -75,20 +75,22 @@ export class Readiness {
       text: '',
       isWarned: false,
       elapsedMs: logger.startTimer(),
-      ends: new Map(),
+      resolutionLoggers: new Map(),
     };
     // `isExpected` counts only the first time that a problem code is reported, because the signs of a startup or
     // shutdown vanish before the wait ends.
     const isWarned =
       code !== 'WAITING' &&
-      (problem.isWarned || (!isExpected && !problem.ends.has(code)) || problem.elapsedMs() >= EXPECTED_WAIT_MS);
+      (problem.isWarned ||
+        (!isExpected && !problem.resolutionLoggers.has(code)) ||
+        problem.elapsedMs() >= EXPECTED_WAIT_MS);
     if (problem.code === code && problem.text === plainText(text) && problem.isWarned === isWarned) {
       return;
     }
     this.#problems.set(subject, { ...problem, code, text: plainText(text), isWarned });
-    if (!problem.ends.has(code)) {
+    if (!problem.resolutionLoggers.has(code)) {
       const logEnd = logger.beginProblem(code);
-      problem.ends.set(code, () => logEnd(`problem resolved: ${plainText(text).split('. ')[0]}`));
+      problem.resolutionLoggers.set(code, () => logEnd(`problem resolved: ${plainText(text).split('. ')[0]}`));
     }
     logger.log(
       isWarned ? code : 'WAITING',
@@ -111,9 +113,9 @@ export class Readiness {
   transfer(from: string, to: string): void {
     const problem = this.#problems.get(from);
     if (problem !== undefined) {
-      const ends = new Map([...problem.ends, ...(this.#problems.get(to)?.ends ?? [])]);
+      const ends = new Map([...problem.resolutionLoggers, ...(this.#problems.get(to)?.resolutionLoggers ?? [])]);
       this.#problems.delete(from);
-      this.#problems.set(to, { ...problem, ends });
+      this.#problems.set(to, { ...problem, resolutionLoggers: ends });
       this.#publish();
     }
   }
@@ -122,7 +124,7 @@ export class Readiness {
     const problem = this.#problems.get(subject);
     if (problem !== undefined) {
       this.#problems.delete(subject);
-      for (const logEnd of problem.ends.values()) {
+      for (const logEnd of problem.resolutionLoggers.values()) {
         logEnd();
       }
       this.#publish();

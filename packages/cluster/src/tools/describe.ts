@@ -10,7 +10,7 @@ import { latestSnapshots } from '../files/recording-log-entry.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { type HeadReader, openSnapshot } from '../recordings/snapshot-format.ts';
 import { withNodeArchive } from './live-node.ts';
-import { awaitMark, type Mark, NO_MARK_TEXT, readMark, readServiceMarks } from './mark-files.ts';
+import { awaitMark, type MarkInfo, NO_MARK_TEXT, readMark, readServiceMarks } from './mark-files.ts';
 import { type ClusterToolContext, fail, fieldsText, runTask } from './tool-context.ts';
 
 const HEADER = {
@@ -42,9 +42,9 @@ export function printErrors(context: ClusterToolContext): Promise<number> {
 
 async function printMarks(
   context: ClusterToolContext,
-  printDetails: (title: string, mark: Mark) => void,
+  printDetails: (title: string, mark: MarkInfo) => void,
 ): Promise<number> {
-  const printMark = (mark: Mark): void => {
+  const printMark = (mark: MarkInfo): void => {
     const { componentType, startTimestamp, activityTimestamp } = mark.header;
     const [, now] = localTime(context.platform.clock.epochMs()).split(' ');
     const times = `start: ${localTime(startTimestamp)}, activity: ${localTime(activityTimestamp)}`;

@@ -19,7 +19,7 @@ const MISSED_ACTIVITY_MS = 1500;
 /** Java Aeron's message for a missing mark file. */
 export const NO_MARK_TEXT = 'cluster-mark.dat does not exist.';
 
-export interface Mark {
+export interface MarkInfo {
   readonly path: string;
   readonly header: MarkFileHeaderFields;
   readonly errorLog: AtomicBuffer;
@@ -55,7 +55,7 @@ export function clusterDirectoryCandidates(directory: string): string[] {
  *
  * @throws AeronError FILE_ACCESS if it is missing or corrupt.
  */
-export function readMark(context: ClusterToolContext, path = markPath(context)): Mark {
+export function readMark(context: ClusterToolContext, path = markPath(context)): MarkInfo {
   const buffer = new AtomicBuffer(context.platform.files.read(path));
   const message = wrapMarkHeader(new MarkFileHeaderFlyweight(), CLUSTER_MARK_SCHEMA.id, buffer);
   const problem = markHeaderProblem(message, CLUSTER_PROTOCOL_VERSION);
@@ -68,7 +68,7 @@ export function readMark(context: ClusterToolContext, path = markPath(context)):
 }
 
 /** The mark files of the services, by service id. */
-export function readServiceMarks(context: ClusterToolContext, module: Mark | undefined): Mark[] {
+export function readServiceMarks(context: ClusterToolContext, module: MarkInfo | undefined): MarkInfo[] {
   const { files } = context.platform;
   const servicesDir = module?.header.servicesClusterDir ?? '';
   const directory = servicesDir !== '' && files.kind(servicesDir) === 'directory' ? servicesDir : context.directory;

@@ -16,14 +16,14 @@ export class ReplayedFiles {
   readonly api: ServiceFiles;
   readonly #files: Files;
   /** Stores the replay's appends. Each file starts with a hole in place of the part that the snapshot lists. */
-  readonly #appended: FileStore;
+  readonly #appendStore: FileStore;
   readonly #listedLengths = new Map<string, number>();
   #directory = '';
   #readFile: ReadFile | undefined;
 
   constructor(files: Files, scratchDirectory: string) {
     this.#files = files;
-    this.#appended = new FileStore(files, scratchDirectory);
+    this.#appendStore = new FileStore(files, scratchDirectory);
     this.api = new ServiceFiles({
       store: this,
       state: { logPosition: 0 },
@@ -50,13 +50,13 @@ export class ReplayedFiles {
     this.#directory = directory;
     for (const file of listed) {
       this.#listedLengths.set(file.name, file.length);
-      this.#appended.add(file);
+      this.#appendStore.add(file);
     }
   }
 
   append(name: string, parts: readonly Uint8Array[], length: number): number {
-    const checksum = this.#appended.append(name, parts, length);
-    const { failure } = this.#appended;
+    const checksum = this.#appendStore.append(name, parts, length);
+    const { failure } = this.#appendStore;
     if (failure !== undefined) {
       throw new AgentTerminationError(`cannot write to the scratch directory: ${failure.error.message}`);
     }
@@ -65,16 +65,16 @@ export class ReplayedFiles {
 
   delete(name: string): void {
     this.#listedLengths.delete(name);
-    this.#appended.delete(name, 0);
-    this.#appended.remove(name);
+    this.#appendStore.delete(name, 0);
+    this.#appendStore.remove(name);
   }
 
   fileOf(name: string): ListedFile | undefined {
-    return this.#appended.fileOf(name);
+    return this.#appendStore.fileOf(name);
   }
 
   abandon(name: string, range: ByteRange): void {
-    this.#appended.abandon(name, range);
+    this.#appendStore.abandon(name, range);
   }
 
   read(name: string, position: number, length: number): Uint8Array {
@@ -90,12 +90,12 @@ export class ReplayedFiles {
       );
     }
     if (firstLength < length) {
-      bytes.set(this.#appended.read(name, position + firstLength, length - firstLength), firstLength);
+      bytes.set(this.#appendStore.read(name, position + firstLength, length - firstLength), firstLength);
     }
     return bytes;
   }
 
   close(): void {
-    this.#appended.close();
+    this.#appendStore.close();
   }
 }

@@ -38,7 +38,7 @@ export async function restore(context: ClusterToolContext, args: readonly string
   } = context;
   const [clusterDirectory = '', archiveDirectory = ''] = args.slice(0, 2).map((path) => files.canonical(path));
   const target = { files, clusterDirectory, archiveDirectory };
-  const goal = { pointId: settings.pointId, ...parseTarget(settings.to) };
+  const restoreTarget = { pointId: settings.pointId, ...parseTarget(settings.to) };
   const [existing] = listContents(target);
   if (existing !== undefined) {
     // Leftovers of an interrupted restore are not deleted, because that restore may have used another archive
@@ -51,8 +51,8 @@ export async function restore(context: ClusterToolContext, args: readonly string
         : withFields`restore requires empty directories: found=${existing}; move the old files away`,
     );
   }
-  await withBackup(context, goal, async (backup) => {
-    const open = await openPoint(context, backup, goal);
+  await withBackup(context, restoreTarget, async (backup) => {
+    const open = await openPoint(context, backup, restoreTarget);
     const { point, reader } = open;
     const configuration = membersToRestore(context, point, args.slice(2));
     const oldEndpoints = (point.configuration ?? configuration).members.map(({ endpoints }) => endpoints);
@@ -75,23 +75,26 @@ export async function restore(context: ClusterToolContext, args: readonly string
 export async function openPoint(
   context: ClusterToolContext,
   backup: BackupDirectory,
-  goal: RestoreTarget,
+  restoreTarget: RestoreTarget,
 ): Promise<OpenPoint> {
-  const basePoint = choosePoint(backup, goal);
+  const basePoint = choosePoint(backup, restoreTarget);
   const reader = new PointReader(backup.parts, basePoint.snapshots);
-  await runPointTask(context, reader.readLog(basePoint.log, goal.timeMs));
+  await runPointTask(context, reader.readLog(basePoint.log, restoreTarget.timeMs));
   if (reader.terms.length === 0) {
-    throw new AeronError('INVALID_ARGUMENT', `the log has no entry at or before this position: --to=${goal.position}`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      `the log has no entry at or before this position: --to=${restoreTarget.position}`,
+    );
   }
   const point = { ...endingAt(basePoint, reader.logPosition), timeMs: reader.timeMs };
-  checkNoGap(backup.points, point, goal);
+  checkNoGap(backup.points, point, restoreTarget);
   const warning =
-    goal.timeMs === undefined
+    restoreTarget.timeMs === undefined
       ? undefined
       : checkClusterTime(
           backup.points,
           point,
-          goal.timeMs,
+          restoreTarget.timeMs,
           reader.nextTimeMs,
           Math.floor(context.platform.clock.epochMs()),
         );

@@ -109,7 +109,7 @@ class BackupRun {
   readonly #dependencies: TakerDependencies;
   /** The failures since the last point. */
   #outage: { readonly sinceNs: number; attempts: number } | undefined;
-  readonly #retryState: RetryState = { pointId: undefined, failedBridgeCount: 0, hasFailed: false };
+  readonly #retryState: RetryState = { pointId: undefined, failedLogCopyCount: 0, hasFailed: false };
   #hasPoint = false;
   /**
    * The member endpoint of the last attempt. The next attempt tries this endpoint last, because the member may be down.

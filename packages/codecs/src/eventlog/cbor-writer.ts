@@ -112,7 +112,7 @@ export class CborWriter {
       return;
     }
     const tag = field.kind === 'enum' ? CborTag.ENUM : NO_TAG;
-    const length = this.#fit(field, tag, value.length, TRUNCATION_MARK.length);
+    const length = this.#fittingLength(field, tag, value.length, TRUNCATION_MARK.length);
     if (length >= 0) {
       this.#putBytes(field.key);
       this.#putTag(tag);
@@ -133,7 +133,7 @@ export class CborWriter {
       return;
     }
     const tag = bytes.length === 4 ? CborTag.IPV4 : CborTag.IPV6;
-    if (this.#fit(field, tag, bytes.length, bytes.length) >= 0) {
+    if (this.#fittingLength(field, tag, bytes.length, bytes.length) >= 0) {
       this.#putBytes(field.key);
       this.#putTag(tag);
       this.#putHead(CborMajor.BYTES, bytes.length, 1);
@@ -143,7 +143,7 @@ export class CborWriter {
 
   message(field: CompiledField, source: AtomicBuffer, offset: number, length: number): void {
     const tag = BYTE_TAGS[field.kind] ?? NO_TAG;
-    const keptLength = this.#fit(field, tag, length, 0);
+    const keptLength = this.#fittingLength(field, tag, length, 0);
     this.messageLength = 0;
     if (keptLength >= 0) {
       this.#putBytes(field.key);
@@ -169,7 +169,7 @@ export class CborWriter {
   }
 
   /** Returns how many of a field's `length` bytes fit into the record, or -1 if the field must be omitted. */
-  #fit({ key, mayTruncate }: CompiledField, tag: number, length: number, minLength: number): number {
+  #fittingLength({ key, mayTruncate }: CompiledField, tag: number, length: number, minLength: number): number {
     const head = key.length + (tag === NO_TAG ? 0 : lengthOfNumber(tag)) + lengthOfHead(length);
     const freeBytes = MAX_EVENT_RECORD_LENGTH - FOOTER_LENGTH - this.#position - head;
     if (this.#isFull || (freeBytes < length && (!mayTruncate || freeBytes < minLength))) {

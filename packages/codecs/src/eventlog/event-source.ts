@@ -39,7 +39,7 @@ export class EventSource<R extends EventRows> {
   readonly #memory: EventMemory | undefined;
   readonly #clock: Pick<Clock, 'nanoTime'> | undefined;
   readonly #enabledByName: Record<string, boolean>;
-  readonly #compiled = new Map<string, CompiledEvent>();
+  readonly #compiledEvents = new Map<string, CompiledEvent>();
   #writer: CborWriter | undefined = undefined;
   #generation = -1;
   #flags = 0;
@@ -151,14 +151,14 @@ export class EventSource<R extends EventRows> {
   }
 
   #eventOf(name: string): CompiledEvent {
-    let event = this.#compiled.get(name);
+    let event = this.#compiledEvents.get(name);
     if (event === undefined) {
       const row = this.#table.rows[name];
       if (row === undefined) {
         throw new RangeError(`unknown event: context=${this.#table.context} event=${name}`);
       }
       event = compileEvent(this.#table, name, row);
-      this.#compiled.set(name, event);
+      this.#compiledEvents.set(name, event);
     }
     return event;
   }

@@ -15,8 +15,8 @@ export const PRIVATE_KEY_PREFIX = 'aeron-private-key:';
  * Matches a key of 32 bytes in base64. The last digit has two unused bits. They must be 0, so that each key has exactly
  * one encoding.
  */
-const KEY_TEXT = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
-const NAME = /^[\w.@-]{1,40}$/;
+const KEY_PATTERN = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
+const NAME_PATTERN = /^[\w.@-]{1,40}$/;
 const CLUSTER_PREFIX = 'cluster=';
 
 /** The content of a key file. */
@@ -61,7 +61,7 @@ export function parsePrivateKey(text: string): KeyFile | undefined {
   const [word = '', ...rest] = text.trim().split(/\s+/);
   const privateKey = word.slice(PRIVATE_KEY_PREFIX.length);
   const cluster = rest.length === 0 ? '' : parseCluster(rest.join(' '));
-  const isValid = word.startsWith(PRIVATE_KEY_PREFIX) && KEY_TEXT.test(privateKey) && cluster !== undefined;
+  const isValid = word.startsWith(PRIVATE_KEY_PREFIX) && KEY_PATTERN.test(privateKey) && cluster !== undefined;
   return isValid ? { privateKey, cluster } : undefined;
 }
 
@@ -90,7 +90,7 @@ function clusterWords(cluster: string): string[] {
 
 function parseCluster(word: string): string | undefined {
   const name = word.slice(CLUSTER_PREFIX.length);
-  return word.startsWith(CLUSTER_PREFIX) && NAME.test(name) ? name : undefined;
+  return word.startsWith(CLUSTER_PREFIX) && NAME_PATTERN.test(name) ? name : undefined;
 }
 
 /** Parses a peers file, and skips invalid lines. If a key is on several lines, all of those lines are skipped. */
@@ -122,10 +122,10 @@ export function parsePeer(line: string): PeerEntry | string | undefined {
   if (role === undefined) {
     return 'the first field must be member, replica or client';
   }
-  if (!KEY_TEXT.test(key)) {
+  if (!KEY_PATTERN.test(key)) {
     return 'the second field must be a public key, as printed by `aeron-key show`';
   }
-  if (!NAME.test(name) || parseIpAddress(name) !== undefined) {
+  if (!NAME_PATTERN.test(name) || parseIpAddress(name) !== undefined) {
     return 'the third field must be a name of 1 to 40 letters, digits and . _ @ -';
   }
   const cluster = rest[0]?.startsWith(CLUSTER_PREFIX) ? parseCluster(rest[0]) : '';

@@ -26,12 +26,12 @@ export type KeyRole = (typeof KEY_ROLES)[number];
  */
 export type Identity = `${KeyRole | 'address' | 'local'}:${string}`;
 
-const IDENTITY = /^(member|replica|client|address|local):./;
+const IDENTITY_PATTERN = /^(member|replica|client|address|local):./;
 const KEY_IDENTITY = /^(?:member|replica|client):(.+)$/;
 const LENGTH_MAX = 96;
 
 export function parseIdentity(text: string | undefined): Identity | undefined {
-  return IDENTITY.test(text ?? '') ? (text as Identity) : undefined;
+  return IDENTITY_PATTERN.test(text ?? '') ? (text as Identity) : undefined;
 }
 
 /** Returns the key name of an identity, or undefined if the identity is not based on a security key. */

@@ -21,7 +21,7 @@ import { BACK_PRESSURED, MAX_POSITION_EXCEEDED, NOT_CONNECTED } from './offer-re
 import { computeMaxPossiblePosition } from './position.ts';
 
 /** Messages with more bytes than this use the slow path, which can copy a whole buffer in one block copy. */
-const SHORT_LENGTH = 1024;
+const MAX_FAST_PATH_LENGTH = 1024;
 const NO_LIMIT = new Int32Array(2);
 const NO_MEMORY = AtomicBuffer.allocate(0);
 
@@ -109,7 +109,7 @@ export class PublicationLog {
     this.versionFlagsType = metadata.getInt32(DEFAULT_HEADER_OFFSET + DATA_HEADER_VERSION_OFFSET);
     this.termBuffer = termBuffer;
     this.metadataWords = metadata.int32;
-    this.maxShortLength = Math.min(this.maxPayloadLength, SHORT_LENGTH);
+    this.maxShortLength = Math.min(this.maxPayloadLength, MAX_FAST_PATH_LENGTH);
   }
 }
 

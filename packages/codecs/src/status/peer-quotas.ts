@@ -11,7 +11,7 @@ import { LIMITS, type LimitName, type LimitRow, type LimitValue } from './limits
  * Matches the identities that are exempt from limits: members and local clients. They can already do far more harm than
  * waste memory, so limiting them gains nothing.
  */
-const TRUSTED = /^(member|local):/;
+const TRUSTED_PATTERN = /^(member|local):/;
 /** Stricter than `isLoopback`: only these two addresses are exempt from the limit for one peer. */
 const QUOTA_EXEMPT_ADDRESS = /^address:(127\.0\.0\.1|::1)$/;
 const DEFAULT_FRACTION = 0.9;
@@ -46,7 +46,7 @@ export function streamWeight(termLength: number): number {
 }
 
 export function isTrusted(identity: string): boolean {
-  return TRUSTED.test(identity);
+  return TRUSTED_PATTERN.test(identity);
 }
 
 export class PeerQuotas {

@@ -6,14 +6,14 @@ import { URI_PARAMETERS } from './uri-parameters.ts';
 const DURATION_NAMES = Object.values(URI_PARAMETERS).flatMap(({ name, kind }) =>
   kind.name === 'duration' ? [name] : [],
 );
-const PARAMETER = /([?|])([^=|?]+)=([^|]*)/g;
+const PARAMETER_PATTERN = /([?|])([^=|?]+)=([^|]*)/g;
 const LONG_DURATION = /^\d+[mhd]$/i;
 const FLOW_CONTROL_TIMEOUT = /(?<=,t:)[^,]*/g;
 const CHANNEL_FIELD = /(channel|destination)$/i;
 
 /** Writes `linger=1m` as `linger=60s`, and leaves everything else as it is. */
 function withAeronUnits(channel: string): string {
-  return channel.replace(PARAMETER, (parameter, separator: string, name: string, value: string) => {
+  return channel.replace(PARAMETER_PATTERN, (parameter, separator: string, name: string, value: string) => {
     if (name === 'fc') {
       return parameter.replace(FLOW_CONTROL_TIMEOUT, inAeronUnits);
     }

@@ -85,7 +85,7 @@ export class AgentOutbox<Command> {
   readonly #proxy: AgentProxy<Command>;
   readonly #onFailedOffer: (() => void) | undefined;
   /** The commands that did not fit into the queue, oldest first. */
-  readonly #unsent: Command[] = [];
+  readonly #backlog: Command[] = [];
   #job: Job | undefined = undefined;
 
   /** @param onFailedOffer called for each offer to a full queue, to count it. */
@@ -96,7 +96,7 @@ export class AgentOutbox<Command> {
 
   /** Whether the queue is full or commands are waiting for free space. */
   get isApplyingBackPressure(): boolean {
-    return this.#unsent.length > 0 || this.#proxy.isFull;
+    return this.#backlog.length > 0 || this.#proxy.isFull;
   }
 
   /**
@@ -110,20 +110,20 @@ export class AgentOutbox<Command> {
   /** Sends the command now or, if the queue is full, later. */
   send(command: Command): void {
     if (!this.offer(command)) {
-      this.#unsent.push(command);
+      this.#backlog.push(command);
     }
   }
 
   /** Sends the command only if that is possible now. @returns whether the command was sent. */
   offer(command: Command): boolean {
-    return this.#unsent.length === 0 && this.#tryOffer(command);
+    return this.#backlog.length === 0 && this.#tryOffer(command);
   }
 
   /** Sends the waiting commands while the queue has free space. @returns how many were sent. */
   flush(): number {
     let count = 0;
-    for (let next = this.#unsent[0]; next !== undefined && this.#tryOffer(next); next = this.#unsent[0]) {
-      this.#unsent.shift();
+    for (let next = this.#backlog[0]; next !== undefined && this.#tryOffer(next); next = this.#backlog[0]) {
+      this.#backlog.shift();
       count++;
     }
     return count;
@@ -131,7 +131,7 @@ export class AgentOutbox<Command> {
 
   /** Removes and returns the waiting commands, for when the other agent is gone. */
   takeUnsent(): Command[] {
-    return this.#unsent.splice(0);
+    return this.#backlog.splice(0);
   }
 
   #tryOffer(command: Command): boolean {

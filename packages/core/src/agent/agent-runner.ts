@@ -89,8 +89,8 @@ export class AgentRunner {
     );
     this.#loop = loop;
     this.#keepAlive = loop.keepAlive ?? true;
-    this.#guarded(() => this.#invoker.start());
-    this.#next(IDLE_YIELD);
+    this.#runGuarded(() => this.#invoker.start());
+    this.#scheduleNext(IDLE_YIELD);
   }
 
   /** Sets whether the running agent keeps the process alive. */
@@ -98,7 +98,7 @@ export class AgentRunner {
     this.#keepAlive = keepAlive;
     if (this.#handle !== undefined) {
       this.#loop?.scheduler.cancel(this.#handle);
-      this.#next(IDLE_YIELD);
+      this.#scheduleNext(IDLE_YIELD);
     }
   }
 
@@ -109,8 +109,8 @@ export class AgentRunner {
     this.#isStopping = true;
     if (!this.#isInSlice && (this.#loop !== undefined || !this.#invoker.isStarted)) {
       this.#loop?.scheduler.cancel(this.#handle);
-      this.#guarded(() => this.#invoker.close());
-      this.#closed(undefined);
+      this.#runGuarded(() => this.#invoker.close());
+      this.#onClosed(undefined);
     }
     return this.closed;
   }
@@ -119,8 +119,8 @@ export class AgentRunner {
   closeNow(): void {
     this.#isStopping = true;
     this.#loop?.scheduler.cancel(this.#handle);
-    this.#guarded(() => this.#invoker.close());
-    this.#closed(undefined);
+    this.#runGuarded(() => this.#invoker.close());
+    this.#onClosed(undefined);
   }
 
   /** Ends the runner's idle period early. Call this method when there is work for the agent. */
@@ -149,7 +149,7 @@ export class AgentRunner {
       this.#fail(error);
     }
     this.#isInSlice = false;
-    this.#next(decision);
+    this.#scheduleNext(decision);
   }
 
   #runPasses(): number {
@@ -176,10 +176,10 @@ export class AgentRunner {
   }
 
   /** Schedules the next slice after the idle time, or closes the agent. */
-  #next(decision: number): void {
+  #scheduleNext(decision: number): void {
     if (this.#isStopping || !this.#invoker.isRunning) {
-      this.#guarded(() => this.#invoker.close());
-      this.#closed(undefined);
+      this.#runGuarded(() => this.#invoker.close());
+      this.#onClosed(undefined);
       return;
     }
     const { scheduler } = this.#loop as EventLoopOptions;
@@ -201,7 +201,7 @@ export class AgentRunner {
   }
 
   /** Runs a step that throws only if the error handler throws. Such an error stops the runner. */
-  #guarded(step: () => void): void {
+  #runGuarded(step: () => void): void {
     try {
       step();
     } catch (error) {
@@ -211,10 +211,10 @@ export class AgentRunner {
 
   #fail(error: unknown): void {
     this.#isStopping = true;
-    this.#closed(toError(error));
+    this.#onClosed(toError(error));
   }
 
-  #closed(error: Error | undefined): void {
+  #onClosed(error: Error | undefined): void {
     if (error === undefined) {
       this.#settle.resolve();
     } else {

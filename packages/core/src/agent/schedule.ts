@@ -376,7 +376,7 @@ export class Schedule implements JobWork {
       this.#cycleNs = outer.schedule.#cycleNs;
       this.isRunning = true;
     } else {
-      this.#begin();
+      this.#startPass();
     }
     if (this.#tracker !== undefined && this.#cycleNs > this.#tracker.reportThresholdNs) {
       this.#tracker.reportMeasurement(this.#cycleNs);
@@ -490,7 +490,7 @@ export class Schedule implements JobWork {
   }
 
   /** Starts a pass that is not nested in the pass of an outer schedule. */
-  #begin(): void {
+  #startPass(): void {
     const nowNs = this.#platform.clock.nanoTime();
     if (!this.hasParked) {
       this.#cycleNs = nowNs - this.#now.ns;

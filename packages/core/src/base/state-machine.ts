@@ -15,13 +15,13 @@ export class StateMachine<S extends string> {
   /** The current state. It is a field and not a getter, because it is read in every duty cycle. */
   readonly current: S;
   readonly #name: string;
-  readonly #allowed: Transitions<S>;
+  readonly #transitions: Transitions<S>;
   readonly #onTransition: TransitionObserver<S> | undefined;
 
   /** @param name the name of the resource, for error messages. */
   constructor(name: string, allowed: Transitions<S>, initial: S, onTransition?: TransitionObserver<S>) {
     this.#name = name;
-    this.#allowed = allowed;
+    this.#transitions = allowed;
     this.current = initial;
     this.#onTransition = onTransition;
   }
@@ -31,7 +31,10 @@ export class StateMachine<S extends string> {
    */
   transition(to: S): void {
     const from = this.current;
-    assert(this.#allowed[from].includes(to), `invalid state transition: resource=${this.#name} from=${from} to=${to}`);
+    assert(
+      this.#transitions[from].includes(to),
+      `invalid state transition: resource=${this.#name} from=${from} to=${to}`,
+    );
     (this as { current: S }).current = to;
     this.#onTransition?.(from, to);
   }

@@ -71,15 +71,15 @@ export interface IdleStrategyDependencies {
     | undefined;
 }
 
-interface Row {
+interface StrategyRow {
   readonly otherNames: readonly string[];
   create(alias: string, dependencies: IdleStrategyDependencies): IdleStrategy;
 }
 
 const DEFAULT_SLEEP_NS = 1_000;
-const DEFAULT_SLEEP_MS_IN_NS = 1_000_000;
+const DEFAULT_LONG_SLEEP_NS = 1_000_000;
 
-const STRATEGIES: Readonly<Record<string, Row>> = {
+const STRATEGIES: Readonly<Record<string, StrategyRow>> = {
   noop: {
     otherNames: ['org.agrona.concurrent.NoOpIdleStrategy', 'aeron_idle_strategy_noop'],
     create: (alias) => new FixedIdleStrategy(alias, IDLE_CONTINUE),
@@ -98,7 +98,7 @@ const STRATEGIES: Readonly<Record<string, Row>> = {
   },
   'sleep-ms': {
     otherNames: ['org.agrona.concurrent.SleepingMillisIdleStrategy'],
-    create: (alias, dependencies) => new FixedIdleStrategy(alias, sleepNs(alias, dependencies, DEFAULT_SLEEP_MS_IN_NS)),
+    create: (alias, dependencies) => new FixedIdleStrategy(alias, sleepNs(alias, dependencies, DEFAULT_LONG_SLEEP_NS)),
   },
   backoff: {
     otherNames: ['org.agrona.concurrent.BackoffIdleStrategy', 'aeron_idle_strategy_backoff'],

@@ -28,7 +28,7 @@ export class MarkFile {
   readonly buffer: AtomicBuffer;
   /** Memory for a DistinctErrorLog. */
   readonly errorLog: AtomicBuffer;
-  readonly #claimed: ClaimedMarkFile;
+  readonly #claimedFile: ClaimedMarkFile;
   readonly #cancelOnExit: () => void;
   #isReady = false;
   #isClosed = false;
@@ -37,13 +37,13 @@ export class MarkFile {
     this.path = claimed.file.path;
     this.buffer = claimed.buffer;
     this.errorLog = claimed.errorLog;
-    this.#claimed = claimed;
+    this.#claimedFile = claimed;
     this.#cancelOnExit = claimed.platform.host.onExit(() => this.close());
   }
 
   /** Completes the start by writing the version. Other processes read the header from then on. */
   signalReady(version: number, nowMs: number): void {
-    const { header, mapped } = this.#claimed;
+    const { header, mapped } = this.#claimedFile;
     this.#isReady = true;
     header.putActive(nowMs);
     header.version = version;
@@ -60,7 +60,7 @@ export class MarkFile {
     if (this.#isClosed) {
       return;
     }
-    const { header, platform, file } = this.#claimed;
+    const { header, platform, file } = this.#claimedFile;
     if (isRemoved(platform.files, file)) {
       throw new AgentTerminationError(
         withFields`the mark file was removed while in use, probably with its directory: path=${this.path}: check the volume, and restart`,
@@ -82,13 +82,13 @@ export class MarkFile {
       return;
     }
     this.#isClosed = true;
-    const { header, mapped, file, failedVersion } = this.#claimed;
+    const { header, mapped, file, failedVersion } = this.#claimedFile;
     this.#cancelOnExit();
     if (!this.#isReady && failedVersion !== undefined) {
       header.version = failedVersion;
     }
     if (header.version === 0) {
-      deleteUnfinished(this.#claimed.platform.files, file);
+      deleteUnfinished(this.#claimedFile.platform.files, file);
     }
     header.putClosed();
     mapped.unmap();

@@ -107,7 +107,7 @@ export class ThreadRelay {
   readonly #platform: Pick<Platform, 'threads' | 'scheduler'>;
   readonly #post: (event: ThreadEvent) => void;
   /** Running threads in the order of their start. */
-  readonly #running = new Map<number, ThreadHandle>();
+  readonly #runningThreads = new Map<number, ThreadHandle>();
   #keepAlive = true;
   #isClosing = false;
 
@@ -122,10 +122,10 @@ export class ThreadRelay {
         this.#spawn(request);
         break;
       case 'post':
-        this.#running.get(request.id)?.post(request.message);
+        this.#runningThreads.get(request.id)?.post(request.message);
         break;
       case 'terminate':
-        void this.#running.get(request.id)?.terminate();
+        void this.#runningThreads.get(request.id)?.terminate();
         break;
     }
   }
@@ -133,7 +133,7 @@ export class ThreadRelay {
   /** Sets whether the threads keep the process alive, including those that start later; default true. */
   setKeepAlive(keepAlive: boolean): void {
     this.#keepAlive = keepAlive;
-    for (const thread of this.#running.values()) {
+    for (const thread of this.#runningThreads.values()) {
       thread.setKeepAlive(keepAlive);
     }
   }
@@ -141,7 +141,7 @@ export class ThreadRelay {
   /** Closes the threads that still run after the server's thread has exited, one after the other. */
   async close(): Promise<void> {
     this.#isClosing = true;
-    for (const thread of this.#running.values()) {
+    for (const thread of this.#runningThreads.values()) {
       await this.#end(thread);
     }
   }
@@ -152,12 +152,12 @@ export class ThreadRelay {
         throw new AeronError('AERON', withFields`cannot start a thread for a stopped server: name=${name}`);
       }
       const thread = this.#platform.threads.spawn(name, module, data);
-      this.#running.set(id, thread);
+      this.#runningThreads.set(id, thread);
       thread.setKeepAlive(this.#keepAlive);
       thread.onMessage((message) => this.#post({ step: 'message', id, message }));
       thread.onError((error) => this.#post({ step: 'error', id, error: errorToData(error) }));
       thread.exited.then((exitCode) => {
-        this.#running.delete(id);
+        this.#runningThreads.delete(id);
         this.#post({ step: 'exited', id, exitCode });
       });
     } catch (error) {

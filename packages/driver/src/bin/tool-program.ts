@@ -45,7 +45,7 @@ export interface ToolProgram<T extends SettingsTable> {
   /** False for a tool that reads a given file. Such a tool has no options for the driver's directory. */
   readonly usesDirectory?: boolean;
   /** Returns a description of the mode, such as `with --file`, and the flags that are rejected in that mode. */
-  readonly unusedOptions?: (settings: SettingsConfig<T>) => readonly [way: string, ...flags: string[]];
+  readonly unusedOptions?: (settings: SettingsConfig<T>) => readonly [mode: string, ...flags: string[]];
   run(context: ToolContext, settings: SettingsConfig<T>, args: readonly string[]): ProgramText | Promise<undefined>;
 }
 

@@ -25,20 +25,20 @@ export type InterfaceSpec =
 /** The default for channels without an `interface` parameter. */
 export const ANY_INTERFACE: InterfaceSpec = { kind: 'search', host: '0.0.0.0', port: 0, prefixLength: 0 };
 
-const SEARCH = /^(?:\[([^\]]*)\]|([^:/[\]]*))(?::(\d+))?(?:\/(\d+))?$/;
-const NAMED = /^\{(.+)\}(?::(\d+))?$/;
+const SEARCH_PATTERN = /^(?:\[([^\]]*)\]|([^:/[\]]*))(?::(\d+))?(?:\/(\d+))?$/;
+const NAMED_INTERFACE_PATTERN = /^\{(.+)\}(?::(\d+))?$/;
 
 /** Parses the `interface` parameter. @throws AeronError INVALID_URI if it is malformed. */
 export function parseInterfaceSpec(text: string): InterfaceSpec {
   if (text.startsWith('{')) {
-    const named = NAMED.exec(text);
+    const named = NAMED_INTERFACE_PATTERN.exec(text);
     return named === null
       ? throwInvalidChannel(
           withFields`must have the format '{interface_name}' or '{interface_name}:port': interface=${text}`,
         )
       : { kind: 'named', name: named[1] ?? '', port: parsePort(named[2], text) };
   }
-  const search = text === '' ? null : SEARCH.exec(text);
+  const search = text === '' ? null : SEARCH_PATTERN.exec(text);
   if (search === null) {
     return throwInvalidChannel(
       withFields`must have the format address[:port][/prefix] or {interface_name}: interface=${text}`,

@@ -48,17 +48,17 @@ export class MulticastMembership {
       const hasJoined = sockets.map((socket) => socket.rejoin?.()).includes(true);
       this.#isMissing = false;
       return hasJoined || wasMissing
-        ? this.#warning('the multicast interface is back, and the driver rejoined its group')
+        ? this.#createWarning('the multicast interface is back, and the driver rejoined its group')
         : undefined;
     } catch (error) {
       this.#isMissing = true;
       const problem =
         'the multicast interface is unavailable. The driver rejoins its group when the interface is back with the same address';
-      return wasMissing ? undefined : this.#warning(`${problem}: ${(error as Error).message}`);
+      return wasMissing ? undefined : this.#createWarning(`${problem}: ${(error as Error).message}`);
     }
   }
 
-  #warning(text: string): AeronError {
+  #createWarning(text: string): AeronError {
     return new AeronError('MULTICAST_INTERFACE', withFields`${text}: channel=${this.#channel}`);
   }
 }

@@ -54,7 +54,7 @@ import {
 } from './steps.ts';
 import { type TrackResource, withCleanupOnError } from './with-cleanup-on-error.ts';
 
-const OWNER = /[?|]owner=([^|]+)/;
+const OWNER_PATTERN = /[?|]owner=([^|]+)/;
 
 /** @source aeron-driver/DriverConductor (AddNetworkPublicationCommand) */
 export function* addNetworkPublication(request: AddPublicationRequest, dependencies: ConductorDependencies): Steps {
@@ -123,7 +123,7 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
  * @throws ControlProtocolError while too many publications of that peer are waiting for a name lookup.
  */
 function* resolveChannel(channel: string, { nativeProxy, budgets }: ConductorDependencies): Steps<UdpChannel> {
-  const owner = OWNER.exec(channel)?.[1];
+  const owner = OWNER_PATTERN.exec(channel)?.[1];
   const onEnd = owner !== undefined && hasHostName(channel) ? budgets.startLookup(owner) : undefined;
   try {
     return yield* awaitAddresses(channel, nativeProxy.resolveChannel(channel, false));

@@ -25,7 +25,7 @@ export class AeronClient implements ManagedResource {
   /** Whether the client signals wait queues for its commands, messages and progress. Java and C clients do not. */
   readonly isSignalling: boolean;
   /** A watch that makes the conductor poll, for a client that sends no wake-up signals. Undefined for other clients. */
-  readonly #polling: Watch | undefined;
+  readonly #pollingWatch: Watch | undefined;
   readonly #livenessTimeoutNs: number;
   /** Epoch ms, written by the client. */
   readonly #heartbeat: AtomicCounter;
@@ -42,7 +42,7 @@ export class AeronClient implements ManagedResource {
   constructor(clientId: number, heartbeat: AtomicCounter, dependencies: BaseDependencies) {
     this.clientId = clientId;
     this.isSignalling = dependencies.resources.wakeFile?.isClientSignalling(clientId) === true;
-    this.#polling = this.isSignalling ? undefined : dependencies.job.watch(NO_WAIT_QUEUE);
+    this.#pollingWatch = this.isSignalling ? undefined : dependencies.job.watch(NO_WAIT_QUEUE);
     dependencies.unsignalledClientCount += this.isSignalling ? 0 : 1;
     this.#livenessTimeoutNs = dependencies.config.clientLivenessTimeoutNs;
     this.#heartbeat = heartbeat;
@@ -105,7 +105,7 @@ export class AeronClient implements ManagedResource {
   }
 
   close(): void {
-    this.#polling?.close();
+    this.#pollingWatch?.close();
     this.#dependencies.unsignalledClientCount -= this.isSignalling ? 0 : 1;
     this.#heartbeat.close();
   }

@@ -77,7 +77,7 @@ export class CommandRunner {
   /** The command in progress. No other command changes anything until this command is done. */
   #current: Command | undefined;
   /** The commands that wait for a name lookup, or for an earlier deferred command. Oldest first. */
-  readonly #deferred = new Set<DeferredCommand>();
+  readonly #deferredCommands = new Set<DeferredCommand>();
   /** The end of the last duty cycle, if that cycle started or completed a command. */
   #lastWorkNs: number | undefined;
 
@@ -93,7 +93,7 @@ export class CommandRunner {
 
   /** Whether commands wait for a name server. */
   get hasDeferred(): boolean {
-    return this.#deferred.size > 0;
+    return this.#deferredCommands.size > 0;
   }
 
   /** Runs client commands, and returns how many started or completed. */
@@ -112,7 +112,7 @@ export class CommandRunner {
     let workCount = 0;
     if (this.#current === undefined && !this.#dependencies.isApplyingBackPressure) {
       workCount = this.hasDeferred ? this.#resumeDeferred() : 0;
-      if (this.#current === undefined && this.#deferred.size < MAX_DEFERRED_COUNT) {
+      if (this.#current === undefined && this.#deferredCommands.size < MAX_DEFERRED_COUNT) {
         workCount += this.#dependencies.resources.toDriver.read(this.#onMessage, COMMAND_DRAIN_LIMIT);
       }
     }
@@ -121,8 +121,8 @@ export class CommandRunner {
 
   /** Abandons all commands. */
   close(): void {
-    this.#abandon([...(this.#current === undefined ? [] : [this.#current]), ...this.#deferred]);
-    this.#deferred.clear();
+    this.#abandon([...(this.#current === undefined ? [] : [this.#current]), ...this.#deferredCommands]);
+    this.#deferredCommands.clear();
     this.#current = undefined;
   }
 
@@ -162,11 +162,11 @@ export class CommandRunner {
     if (startsWithLookup(target)) {
       assert(steps.next().value === AWAITS_LOOKUP, 'a command must resolve its host names before it changes anything');
     }
-    this.#deferred.add({ ...started, ...order, steps });
+    this.#deferredCommands.add({ ...started, ...order, steps });
   }
 
   #orderOf(target: CommandTarget): Pick<DeferredCommand, 'footprint' | 'predecessors'> {
-    const earlier = [...this.#deferred];
+    const earlier = [...this.#deferredCommands];
     const footprints = earlier.map((command) => command.footprint);
     const footprint = footprintOf(target, footprints, this.#dependencies);
     return { footprint, predecessors: earlier.filter((command) => mustKeepOrder(footprint, command.footprint)) };
@@ -177,9 +177,9 @@ export class CommandRunner {
    * would undo those commands anyway, so there is no need to wait for their name lookups.
    */
   #abandonCommandsOf(clientId: number | undefined): void {
-    for (const command of this.#deferred) {
+    for (const command of this.#deferredCommands) {
       if (command.clientId === clientId && !outlivesClient(command, this.#dependencies)) {
-        this.#deferred.delete(command);
+        this.#deferredCommands.delete(command);
         this.#abandon([command]);
       }
     }
@@ -198,7 +198,7 @@ export class CommandRunner {
     // If commands are already deferred, the name server is slow, so defer this one immediately.
     const isSlow = state === AWAITS_LOOKUP && (this.hasDeferred || this.#ageNs(command) > LOOKUP_DEFER_AFTER_NS);
     if (isSlow) {
-      this.#deferred.add({ ...command, ...this.#orderOf(command) });
+      this.#deferredCommands.add({ ...command, ...this.#orderOf(command) });
     }
     if (isSlow || state === 'done') {
       this.#current = undefined;
@@ -209,7 +209,7 @@ export class CommandRunner {
   /** Resumes deferred commands until one becomes the current command. Returns how many completed. */
   #resumeDeferred(): number {
     let doneCount = 0;
-    for (const command of this.#deferred) {
+    for (const command of this.#deferredCommands) {
       if (this.#isBlocked(command)) {
         continue;
       }
@@ -218,7 +218,7 @@ export class CommandRunner {
       if (state === AWAITS_LOOKUP) {
         continue;
       }
-      this.#deferred.delete(command);
+      this.#deferredCommands.delete(command);
       if (state === 'running') {
         this.#current = command;
         break;
@@ -236,7 +236,7 @@ export class CommandRunner {
   #isBlocked({ predecessors }: DeferredCommand): boolean {
     return (
       predecessors.length > 0 &&
-      (predecessors.findLast((earlier) => this.#deferred.has(earlier)) !== undefined ||
+      (predecessors.findLast((earlier) => this.#deferredCommands.has(earlier)) !== undefined ||
         this.#dependencies.receiveEndpoints.isAnyClosing)
     );
   }

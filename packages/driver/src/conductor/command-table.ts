@@ -86,13 +86,13 @@ function immediate<F extends Flyweight>(flyweight: F, run: RunCommand<F, void>):
 
 type StreamCommand<Request> = (request: Request, dependencies: ConductorDependencies) => RemainingSteps;
 
-interface Media<Request> {
+interface CommandsByMedium<Request> {
   readonly ipc: StreamCommand<Request>;
   readonly spy: StreamCommand<Request>;
   readonly network: StreamCommand<Request>;
 }
 
-function forMedium<Request>(channel: string, { ipc, spy, network }: Media<Request>): StreamCommand<Request> {
+function forMedium<Request>(channel: string, { ipc, spy, network }: CommandsByMedium<Request>): StreamCommand<Request> {
   if (channel.startsWith('aeron:ipc')) {
     return ipc;
   }
@@ -114,7 +114,7 @@ function addSubscription(): CommandHandler {
   );
 }
 
-function destination(media: Media<DestinationRequest>): CommandHandler {
+function destination(media: CommandsByMedium<DestinationRequest>): CommandHandler {
   return handler(new DestinationMessageFlyweight(), (message, dependencies) => {
     const { correlationId, resourceRegistrationId: registrationId, channel } = message;
     return forMedium(channel, media)({ correlationId, registrationId, channel }, dependencies);

@@ -47,7 +47,7 @@ export function bufferLengthsOf(channel: UdpChannel, { config }: BaseDependencie
 
 export type EndpointState = 'OPENING' | 'ACTIVE' | 'ERRORED' | 'CLOSING' | 'CLOSED';
 
-const ALLOWED: Transitions<EndpointState> = {
+const TRANSITIONS: Transitions<EndpointState> = {
   OPENING: ['ACTIVE', 'ERRORED', 'CLOSED'],
   ACTIVE: ['CLOSING', 'CLOSED'],
   ERRORED: ['CLOSED'],
@@ -67,7 +67,7 @@ class EndpointStatus {
     this.counterId = counter.id;
     this.#counter = counter;
     this.#channel = channel;
-    this.#state = new StateMachine<EndpointState>(`channel-endpoint-${counter.id}`, ALLOWED, 'OPENING');
+    this.#state = new StateMachine<EndpointState>(`channel-endpoint-${counter.id}`, TRANSITIONS, 'OPENING');
   }
 
   get state(): EndpointState {

@@ -95,7 +95,7 @@ export class LogReservation {
   #usedLength: number;
   /** The end position of the last large message that got extra memory. `shrink` resets this position. */
   #messageEnd = 0;
-  #charged = NO_MEMORY;
+  #chargedMemory = NO_MEMORY;
   #firstPosition = 0;
   /** The pages below this position were released. */
   #start = 0;
@@ -128,7 +128,7 @@ export class LogReservation {
   /** The bytes that the log may reserve in advance, regardless of its traffic. */
   get fairShareBytes(): number {
     const { fairShareBytes, spareFairShareBytes } = this.#budget;
-    return this.owner.isTrusted ? Math.min(fairShareBytes, this.#charged.ahead + spareFairShareBytes) : 0;
+    return this.owner.isTrusted ? Math.min(fairShareBytes, this.#chargedMemory.ahead + spareFairShareBytes) : 0;
   }
 
   /** Whether the log must release pages even if its stream is fast, because memory is low. */
@@ -272,7 +272,7 @@ export class LogReservation {
 
   close(): void {
     if (!this.#isClosed) {
-      const charged = this.#charged;
+      const charged = this.#chargedMemory;
       this.#isClosed = true;
       this.#budget.logCount--;
       this.#charge();
@@ -356,9 +356,9 @@ export class LogReservation {
           ahead: this.#aheadLengthOf(this.#length),
           requested: this.#requestedLength,
         };
-    this.owner.reserve(lengths.reserved - this.#charged.reserved);
-    this.#budget.change(this.#charged, lengths);
-    this.#charged = lengths;
+    this.owner.reserve(lengths.reserved - this.#chargedMemory.reserved);
+    this.#budget.change(this.#chargedMemory, lengths);
+    this.#chargedMemory = lengths;
   }
 
   #aheadLengthOf(length: number): number {

@@ -42,7 +42,7 @@ export interface NetworkPublicationCounters {
 /** @source aeron-driver/NetworkPublication */
 export class NetworkPublication extends Publication<PublicationFlow> {
   readonly endpoint: SendEndpointRecord;
-  readonly #shared: SharedPublicationState;
+  readonly #sharedState: SharedPublicationState;
   #lingerDeadlineNs = 0;
   #isSenderReleased = false;
 
@@ -55,7 +55,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
     });
     super(fields, flow, dependencies);
     this.endpoint = fields.endpoint;
-    this.#shared = state;
+    this.#sharedState = state;
   }
 
   override get channelStatusCounterId(): number {
@@ -99,20 +99,20 @@ export class NetworkPublication extends Publication<PublicationFlow> {
   }
 
   protected override get hasConsumers(): boolean {
-    return this.#shared.hasAllReceivers || (this.params.spiesSimulateConnection && this.flow.hasSubscribers);
+    return this.#sharedState.hasAllReceivers || (this.params.spiesSimulateConnection && this.flow.hasSubscribers);
   }
 
   protected override onDrainingTick(nowNs: number): void {
     const published = this.flow.samplePublisherPosition();
     if (this.#isSent(published)) {
-      this.#shared.isEndOfStream = true;
+      this.#sharedState.isEndOfStream = true;
     } else {
       const { terms, metadata, termLength } = this.log;
       if (unblockLog(terms, metadata, this.flow.consumerPosition, termLength)) {
         this.onUnblocked();
         return;
       }
-      if (this.#shared.hasReceivers) {
+      if (this.#sharedState.hasReceivers) {
         return;
       }
     }
@@ -126,26 +126,26 @@ export class NetworkPublication extends Publication<PublicationFlow> {
    * must still respond to that request.
    */
   protected override isLingerOver(nowNs: number): boolean {
-    if (!this.isRevoked && new Receipts(this.log.metadata).requestCount !== this.#shared.completedRequestCount) {
+    if (!this.isRevoked && new Receipts(this.log.metadata).requestCount !== this.#sharedState.completedRequestCount) {
       return this.#lingerDeadlineNs + this.dependencies.config.imageLivenessTimeoutNs - nowNs < 0;
     }
-    return this.#shared.hasUnicastEos || this.#lingerDeadlineNs - nowNs < 0;
+    return this.#sharedState.hasUnicastEos || this.#lingerDeadlineNs - nowNs < 0;
   }
 
   protected override endStream(): number {
     const position = super.endStream();
     if (!this.isRevoked && this.#isSent(position)) {
-      this.#shared.isEndOfStream = true;
+      this.#sharedState.isEndOfStream = true;
     }
     return position;
   }
 
   protected override end(nowNs: number): void {
     if (this.isRevoked) {
-      this.#shared.isRevoked = true;
+      this.#sharedState.isRevoked = true;
     }
     this.setConnected(false);
-    this.#shared.isEndOfStream = true;
+    this.#sharedState.isEndOfStream = true;
     this.#startLinger(nowNs);
   }
 

@@ -64,7 +64,7 @@ export interface NewImageSpec extends LossPolicy {
 
 export type PublicationImageState = 'INIT' | 'ACTIVE' | 'DRAINING' | 'LINGER' | 'DONE';
 
-const ALLOWED: Transitions<PublicationImageState> = {
+const TRANSITIONS: Transitions<PublicationImageState> = {
   INIT: ['ACTIVE', 'DRAINING'],
   ACTIVE: ['DRAINING'],
   DRAINING: ['LINGER'],
@@ -101,7 +101,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly stateIndex: number;
   readonly #identity: Identity;
   readonly #dependencies: ImageDependencies;
-  readonly #shared: SharedImageState;
+  readonly #sharedState: SharedImageState;
   readonly #flow: ImageFlow;
   readonly #subscribers: StreamSubscribers;
   readonly #counters: readonly AtomicCounter[];
@@ -132,14 +132,14 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.log = fields.log;
     this.stateIndex = fields.stateIndex;
     this.#dependencies = dependencies;
-    this.#shared = fields.state;
+    this.#sharedState = fields.state;
     this.#flow = fields.flow;
     this.#subscribers = new StreamSubscribers(this, fields.flow, fields.params.untethered, dependencies);
     this.#counters = fields.counters;
     this.#job = new StreamJob(this, fields.stateIndex, fields.log.metadata, dependencies);
     this.#consumedStepLength = consumedStepLength(fields.log.metadata);
     this.#timeOfLastStateChangeNs = dependencies.clock.nanoTime();
-    this.#state = new StateMachine<PublicationImageState>(`image-${fields.correlationId}`, ALLOWED, 'INIT');
+    this.#state = new StateMachine<PublicationImageState>(`image-${fields.correlationId}`, TRANSITIONS, 'INIT');
     const { log, flow: use, isSparse, logMemory: counter, correlationId, reservation } = fields;
     this.#reservation = reservation;
     this.#gapWatch = fields.isReliable ? new GapWatch(fields, dependencies.onError) : undefined;
@@ -221,7 +221,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   onTimeEvent(nowNs: number): void {
     this.#updateFlow();
     this.#job.wake();
-    if (this.#shared.isRejected) {
+    if (this.#sharedState.isRejected) {
       // Release the reservation now, because a rejected image lingers for many seconds.
       this.#reservation.finish(this.#flow.writtenPosition());
     }
@@ -261,7 +261,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 
   #applyReceiverState(now: CycleTime): void {
-    if (this.state === 'INIT' && this.#shared.lastPacketTimeNs > 0) {
+    if (this.state === 'INIT' && this.#sharedState.lastPacketTimeNs > 0) {
       this.#enter('ACTIVE', now.ns);
     }
     if (this.state !== 'INIT' && this.state !== 'ACTIVE') {
@@ -274,7 +274,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 
   #readReceiverState(): void {
-    const shared = this.#shared;
+    const shared = this.#sharedState;
     const change = shared.receiverChange(this.#receiverChange);
     if (change !== this.#receiverChange) {
       this.#receiverChange = change;
@@ -285,7 +285,8 @@ export class PublicationImage implements TrackedStream, Subscribable {
 
   #drain(nowNs: number): void {
     this.#isRebuilding = false;
-    this.#shared.isSendingEos = this.#shared.isRevoked || !this.#shared.isEndOfStream || this.#flow.isComplete;
+    this.#sharedState.isSendingEos =
+      this.#sharedState.isRevoked || !this.#sharedState.isEndOfStream || this.#flow.isComplete;
     this.#enter('DRAINING', nowNs);
   }
 
@@ -299,8 +300,8 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#subscribers.checkUntetheredDraining(nowNs);
     const eosIntervalNs = SM_EOS_MULTIPLE * this.#dependencies.config.statusMessageTimeoutNs;
     const isEndSent = this.#timeOfLastStateChangeNs + eosIntervalNs - nowNs < 0;
-    if (this.#shared.isRevoked || isKeyRevoked || (isEndSent && this.#flow.isDrained())) {
-      this.#shared.isClosing = true;
+    if (this.#sharedState.isRevoked || isKeyRevoked || (isEndSent && this.#flow.isDrained())) {
+      this.#sharedState.isClosing = true;
       this.#enter('LINGER', nowNs);
       this.#onLinger();
     }

@@ -33,7 +33,7 @@ import { closeEach } from './with-cleanup-on-error.ts';
 
 export type PublicationState = 'ACTIVE' | 'DRAINING' | 'LINGER' | 'DONE';
 
-const ALLOWED: Transitions<PublicationState> = {
+const TRANSITIONS: Transitions<PublicationState> = {
   ACTIVE: ['DRAINING', 'LINGER'],
   DRAINING: ['LINGER'],
   LINGER: ['DONE'],
@@ -128,7 +128,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     this.#job = new StreamJob(this, this.stateIndex, log.metadata, dependencies);
     fields.reservation.onPagesReleased = () => this.#job.wake();
     this.#counters = Object.values(fields.counters).filter((counter) => counter !== undefined);
-    this.#state = new StateMachine<PublicationState>(`publication-${registrationId}`, ALLOWED, 'ACTIVE');
+    this.#state = new StateMachine<PublicationState>(`publication-${registrationId}`, TRANSITIONS, 'ACTIVE');
     this.#memory = dependencies.logMemoryManager.add(
       {
         log,

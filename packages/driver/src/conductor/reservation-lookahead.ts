@@ -45,7 +45,7 @@ export class ReservationLookahead {
   readonly mtuLength: number;
   /** Whether one message can be larger than the minimum window. */
   readonly hasLongMessages: boolean;
-  readonly #shared: SharedReservation;
+  readonly #sharedReservation: SharedReservation;
   readonly #termLength: number;
   /** The maximum lookahead, at which no message within the publisher limit needs a memory request. */
   readonly #maxLength: number;
@@ -66,7 +66,7 @@ export class ReservationLookahead {
     this.minLength = minLookaheadBytes(windowLength, this.mtuLength);
     const maxMessageLength = computeMaxMessageLength(log.termLength);
     this.hasLongMessages = maxMessageLength > MIN_WINDOW_LENGTH;
-    this.#shared = new SharedReservation(log.metadata);
+    this.#sharedReservation = new SharedReservation(log.metadata);
     this.#termLength = log.termLength;
     const maxFramedLength = computeFragmentedFrameLength(maxMessageLength, this.mtuLength - DATA_HEADER_BLOCK_LENGTH);
     this.#maxLength = windowLength + Math.max(maxFramedLength, this.mtuLength);
@@ -78,7 +78,7 @@ export class ReservationLookahead {
 
   /** Whether a publisher waits for the memory of a message. */
   get hasRequest(): boolean {
-    return this.#shared.requestedLength > 0;
+    return this.#sharedReservation.requestedLength > 0;
   }
 
   /**
@@ -90,7 +90,7 @@ export class ReservationLookahead {
     this.length = this.#lengthAt(published);
     reservation.onWritten(published);
     reservation.extend(published + this.minLength, published + this.length, Number.POSITIVE_INFINITY);
-    const requestedLength = this.#shared.requestedLength;
+    const requestedLength = this.#sharedReservation.requestedLength;
     const messageEnd = published + Math.min(requestedLength, this.#termLength);
     const isGranted =
       requestedLength > 0 && reservation.tryReserveMessage(messageEnd, published - consumed > this.minLength);
@@ -101,7 +101,7 @@ export class ReservationLookahead {
     }
     this.#publish();
     if (isGranted) {
-      this.#shared.endRequest(requestedLength);
+      this.#sharedReservation.endRequest(requestedLength);
     }
     return isGranted;
   }
@@ -138,14 +138,14 @@ export class ReservationLookahead {
   }
 
   #dropRequest(): boolean {
-    const requestedLength = this.#shared.requestedLength;
+    const requestedLength = this.#sharedReservation.requestedLength;
     const isRejected = requestedLength > 0 && this.reservation.isStarved;
     this.#rejectedPeriodCount = isRejected ? this.#rejectedPeriodCount + 1 : 0;
     if (this.#rejectedPeriodCount === 2) {
       this.reservation.owner.onLongWait(requestedLength);
     }
     if (isRejected) {
-      this.#shared.endRequest(requestedLength);
+      this.#sharedReservation.endRequest(requestedLength);
     }
     return isRejected;
   }
@@ -153,7 +153,7 @@ export class ReservationLookahead {
   #publish(): void {
     const { end, isStarved } = this.reservation;
     if (end !== Number.POSITIVE_INFINITY) {
-      this.#shared.publish(end, isStarved || this.#rejectedPeriodCount > 0);
+      this.#sharedReservation.publish(end, isStarved || this.#rejectedPeriodCount > 0);
     }
   }
 

@@ -14,13 +14,13 @@ export interface ReservedSessionIds {
 
 /** @source aeron-driver/DriverConductor */
 export class SessionIds {
-  readonly #reserved: ReservedSessionIds;
+  readonly #reservedIds: ReservedSessionIds;
   /** By `streamId:sessionId`: the canonical channels on which the session is active. */
-  readonly #active = new Map<string, Set<string>>();
+  readonly #activeIds = new Map<string, Set<string>>();
   #nextSessionId: number;
 
   constructor(reserved: ReservedSessionIds, firstSessionId: number) {
-    this.#reserved = reserved;
+    this.#reservedIds = reserved;
     // If the random start is inside the reserved range, move it past the range, and keep its offset from the start of
     // the range. Without the offset, all such drivers would start with the same id, and a receiver would mix up their
     // streams.
@@ -43,32 +43,32 @@ export class SessionIds {
   nextAvailableOnStream(streamId: number): number {
     for (;;) {
       const sessionId = this.#advance();
-      if (!this.#active.has(`${streamId}:${sessionId}`)) {
+      if (!this.#activeIds.has(`${streamId}:${sessionId}`)) {
         return sessionId;
       }
     }
   }
 
   isActive(sessionId: number, streamId: number, canonicalChannel: string): boolean {
-    return this.#active.get(`${streamId}:${sessionId}`)?.has(canonicalChannel) ?? false;
+    return this.#activeIds.get(`${streamId}:${sessionId}`)?.has(canonicalChannel) ?? false;
   }
 
   add(sessionId: number, streamId: number, canonicalChannel: string): void {
     const key = `${streamId}:${sessionId}`;
-    this.#active.set(key, (this.#active.get(key) ?? new Set<string>()).add(canonicalChannel));
+    this.#activeIds.set(key, (this.#activeIds.get(key) ?? new Set<string>()).add(canonicalChannel));
   }
 
   /** Marks the id as unused. Does nothing if it was not in use. */
   remove(sessionId: number, streamId: number, canonicalChannel: string): void {
     const key = `${streamId}:${sessionId}`;
-    const channels = this.#active.get(key);
+    const channels = this.#activeIds.get(key);
     if (channels?.delete(canonicalChannel) && channels.size === 0) {
-      this.#active.delete(key);
+      this.#activeIds.delete(key);
     }
   }
 
   #advance(): number {
-    const { low, high } = this.#reserved;
+    const { low, high } = this.#reservedIds;
     let sessionId = this.#nextSessionId;
     if (low <= sessionId && sessionId <= high) {
       sessionId = (high + 1) | 0;

@@ -62,7 +62,7 @@ export function checkWindowFitsReceiveBuffer(
 
 /** Throws INVALID_URI if a channel requests buffer lengths that differ from those of the endpoint it shares. */
 export function checkSameSocketBuffers(channel: UdpChannel, existing: UdpChannel, lengths: SocketBufferLengths): void {
-  const requested: readonly [name: string, asked: number, existing: number][] = [
+  const requested: readonly [name: string, requested: number, existing: number][] = [
     ['so-rcvbuf', channel.socketReceiveBufferLength, lengths.socketReceiveBufferLength],
     ['so-sndbuf', channel.socketSendBufferLength, lengths.socketSendBufferLength],
   ];

@@ -19,10 +19,10 @@ export class StreamSubscribers {
   readonly #flow: SubscribedFlow;
   readonly #dependencies: StreamDependencies;
   readonly #timeouts: UntetheredTimeouts;
-  readonly #untethered: UntetheredSubscriptions<SubscriptionLink, AtomicCounter>;
+  readonly #untetheredSubscriptions: UntetheredSubscriptions<SubscriptionLink, AtomicCounter>;
   /** Includes resting subscribers, which flow control ignores. */
   readonly #positions = new Map<AtomicCounter, SubscriptionLink>();
-  readonly #stalled: StalledSubscribers;
+  readonly #stalledSubscribers: StalledSubscribers;
 
   /** @param timeouts the defaults for untethered subscriptions whose URI sets none. */
   constructor(
@@ -35,8 +35,10 @@ export class StreamSubscribers {
     this.#flow = flow;
     this.#dependencies = dependencies;
     this.#timeouts = timeouts;
-    this.#stalled = new StalledSubscribers(dependencies.resources.logger, (position) => this.#describe(position));
-    this.#untethered = new UntetheredSubscriptions({
+    this.#stalledSubscribers = new StalledSubscribers(dependencies.resources.logger, (position) =>
+      this.#describe(position),
+    );
+    this.#untetheredSubscriptions = new UntetheredSubscriptions({
       notifyUnavailable: (link) => notifyUnavailable(stream, link, dependencies),
       stopFlowControl: (position) => flow.removeSubscriber(position),
       release: (link, position) => this.#release(link, position),
@@ -61,13 +63,13 @@ export class StreamSubscribers {
     this.#positions.set(position, link);
     this.#flow.addSubscriber(position);
     const timeouts = combinedTimeouts(link.params.untetheredFromUri, this.#timeouts);
-    this.#untethered.add(link, position, timeouts, this.#dependencies.clock.nanoTime());
-    this.#dependencies.tickWithin(this.#untethered.checkIntervalNs);
+    this.#untetheredSubscriptions.add(link, position, timeouts, this.#dependencies.clock.nanoTime());
+    this.#dependencies.tickWithin(this.#untetheredSubscriptions.checkIntervalNs);
   }
 
   /** Removes a subscriber, and frees its position counter. */
   remove(link: SubscriptionLink, position: AtomicCounter): void {
-    this.#untethered.remove(link);
+    this.#untetheredSubscriptions.remove(link);
     this.#close(position);
   }
 
@@ -76,7 +78,7 @@ export class StreamSubscribers {
     const { usableWindowLength, endPosition } = this.#flow;
     for (const [position, link] of this.#positions) {
       if (link.isTether) {
-        this.#stalled.check(position, endPosition - 0.75 * usableWindowLength, nowNs);
+        this.#stalledSubscribers.check(position, endPosition - 0.75 * usableWindowLength, nowNs);
       }
     }
     this.#checkUntethered(nowNs);
@@ -87,23 +89,23 @@ export class StreamSubscribers {
    * untethered, lag is measured from the end of the stream, so that they can't block the stream by all being slow.
    */
   #checkUntethered(nowNs: number): void {
-    if (this.#untethered.count === 0) {
+    if (this.#untetheredSubscriptions.count === 0) {
       return;
     }
     const { usableWindowLength: windowLength, consumerPosition, endPosition } = this.#flow;
-    const windowEnd = this.#untethered.count === this.#positions.size ? endPosition : consumerPosition;
-    this.#untethered.check(windowEnd - windowLength + Math.floor(windowLength / 4), nowNs);
-    this.#dependencies.tickWithin(this.#untethered.checkIntervalNs);
+    const windowEnd = this.#untetheredSubscriptions.count === this.#positions.size ? endPosition : consumerPosition;
+    this.#untetheredSubscriptions.check(windowEnd - windowLength + Math.floor(windowLength / 4), nowNs);
+    this.#dependencies.tickWithin(this.#untetheredSubscriptions.checkIntervalNs);
   }
 
   /** Replaces `checkSlow` while the stream drains. */
   checkUntetheredDraining(nowNs: number): void {
-    this.#untethered.checkDraining(nowNs);
+    this.#untetheredSubscriptions.checkDraining(nowNs);
   }
 
   /** Removes all subscribers and frees their counters. */
   closeAll(): void {
-    this.#untethered.clear();
+    this.#untetheredSubscriptions.clear();
     for (const position of [...this.#positions.keys()]) {
       this.#close(position);
     }
@@ -128,7 +130,7 @@ export class StreamSubscribers {
 
   #close(position: AtomicCounter): void {
     this.#flow.removeSubscriber(position);
-    this.#stalled.remove(position);
+    this.#stalledSubscribers.remove(position);
     this.#positions.delete(position);
     closeEach([position], this.#dependencies.onError);
   }
@@ -145,7 +147,7 @@ export class StreamSubscribers {
 
 export type UntetheredState = 'ACTIVE' | 'LINGER' | 'RESTING';
 
-const ALLOWED: Transitions<UntetheredState> = { ACTIVE: ['LINGER'], LINGER: ['RESTING'], RESTING: ['ACTIVE'] };
+const TRANSITIONS: Transitions<UntetheredState> = { ACTIVE: ['LINGER'], LINGER: ['RESTING'], RESTING: ['ACTIVE'] };
 
 const TIMEOUT_BY_STATE = { ACTIVE: 'windowLimitNs', LINGER: 'lingerNs', RESTING: 'restingNs' } as const;
 
@@ -204,7 +206,7 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
   /** Starts to track an untethered subscription. Does nothing for a tethered one. */
   add(link: L, position: P, timeouts: UntetheredTimeouts, nowNs: number): void {
     if (!link.isTether) {
-      const state = new StateMachine<UntetheredState>('untethered-subscription', ALLOWED, 'ACTIVE', (from, to) =>
+      const state = new StateMachine<UntetheredState>('untethered-subscription', TRANSITIONS, 'ACTIVE', (from, to) =>
         this.#stream.onStateChange?.(link, from, to),
       );
       this.#subscriptions.push({ link, position, state, timeouts, timeOfLastUpdateNs: nowNs });

@@ -180,15 +180,15 @@ function interceptor(name: string, config: LossConfig, randomInt32: RandomInt32)
 
 /** Drops a datagram if any of its generators does. Every generator sees every datagram. */
 class AnyLossGenerator implements LossGenerator {
-  readonly #all: readonly LossGenerator[];
+  readonly #generators: readonly LossGenerator[];
 
   constructor(all: readonly LossGenerator[]) {
-    this.#all = all;
+    this.#generators = all;
   }
 
   shouldDropFrame(buffer: AtomicBuffer, offset: number, length: number, address: string, port: number): boolean {
     let isLost = false;
-    for (const generator of this.#all) {
+    for (const generator of this.#generators) {
       isLost = generator.shouldDropFrame(buffer, offset, length, address, port) || isLost;
     }
     return isLost;

@@ -13,7 +13,7 @@ import {
 } from '@aeron/core/internal';
 import { groupTagBytes } from './checks.ts';
 
-const JAVA = 'io.aeron.driver';
+const JAVA_PACKAGE = 'io.aeron.driver';
 const ONE_STRATEGY = 'there is only one strategy for unicast';
 const MULTIPLE_DOC = 'Maximum length of one retransmit, in receiver windows,';
 
@@ -24,7 +24,7 @@ export const strategySettings = settingsTable(
         property: 'aeron.unicast.FlowControl.supplier',
         aliases: {
           unicast_max: 'unicast',
-          [`${JAVA}.DefaultUnicastFlowControlSupplier`]: 'default',
+          [`${JAVA_PACKAGE}.DefaultUnicastFlowControlSupplier`]: 'default',
           aeron_unicast_flow_control_strategy_supplier: 'unicast',
         },
         doc: 'Flow control for unicast streams. An application can pass a custom strategy in the option `suppliers`.',
@@ -39,11 +39,11 @@ export const strategySettings = settingsTable(
         multicast_max: 'max',
         multicast_min: 'min',
         multicast_tagged: 'tagged',
-        [`${JAVA}.DefaultMulticastFlowControlSupplier`]: 'default',
-        [`${JAVA}.MaxMulticastFlowControlSupplier`]: 'max',
-        [`${JAVA}.MinMulticastFlowControlSupplier`]: 'min',
-        [`${JAVA}.TaggedMulticastFlowControlSupplier`]: 'tagged',
-        [`${JAVA}.PreferredMulticastFlowControlSupplier`]: 'tagged',
+        [`${JAVA_PACKAGE}.DefaultMulticastFlowControlSupplier`]: 'default',
+        [`${JAVA_PACKAGE}.MaxMulticastFlowControlSupplier`]: 'max',
+        [`${JAVA_PACKAGE}.MinMulticastFlowControlSupplier`]: 'min',
+        [`${JAVA_PACKAGE}.TaggedMulticastFlowControlSupplier`]: 'tagged',
+        [`${JAVA_PACKAGE}.PreferredMulticastFlowControlSupplier`]: 'tagged',
         aeron_max_multicast_flow_control_strategy_supplier: 'max',
         aeron_min_flow_control_strategy_supplier: 'min',
         aeron_tagged_flow_control_strategy_supplier: 'tagged',
@@ -53,7 +53,7 @@ export const strategySettings = settingsTable(
     unicastFlowControlStrategy: ignored(
       choice(['unicast'], {
         property: 'aeron.unicast.flow.control.strategy',
-        aliases: { [`${JAVA}.UnicastFlowControl`]: 'unicast' },
+        aliases: { [`${JAVA_PACKAGE}.UnicastFlowControl`]: 'unicast' },
         doc: 'Strategy of the default supplier for unicast flow control.',
       }),
       ONE_STRATEGY,
@@ -64,10 +64,10 @@ export const strategySettings = settingsTable(
       uriParameter: 'fc',
       default: 'max',
       aliases: {
-        [`${JAVA}.MaxMulticastFlowControl`]: 'max',
-        [`${JAVA}.MinMulticastFlowControl`]: 'min',
-        [`${JAVA}.TaggedMulticastFlowControl`]: 'tagged',
-        [`${JAVA}.PreferredMulticastFlowControl`]: 'tagged',
+        [`${JAVA_PACKAGE}.MaxMulticastFlowControl`]: 'max',
+        [`${JAVA_PACKAGE}.MinMulticastFlowControl`]: 'min',
+        [`${JAVA_PACKAGE}.TaggedMulticastFlowControl`]: 'tagged',
+        [`${JAVA_PACKAGE}.PreferredMulticastFlowControl`]: 'tagged',
       },
       doc: 'Which receiver limits the sender in a group: the fastest (`max`), the slowest (`min`), or the slowest one with the group tag (`tagged`).',
     }),
@@ -115,8 +115,8 @@ export const strategySettings = settingsTable(
       uriParameter: 'cc',
       default: 'default',
       aliases: {
-        [`${JAVA}.DefaultCongestionControlSupplier`]: 'default',
-        [`${JAVA}.ext.CubicCongestionControlSupplier`]: 'cubic',
+        [`${JAVA_PACKAGE}.DefaultCongestionControlSupplier`]: 'default',
+        [`${JAVA_PACKAGE}.ext.CubicCongestionControlSupplier`]: 'cubic',
         aeron_congestion_control_default_strategy_supplier: 'default',
         aeron_static_window_congestion_control_strategy_supplier: 'static',
         aeron_cubic_congestion_control_strategy_supplier: 'cubic',

@@ -14,7 +14,7 @@ const PROBES = new Map<string, (health: Health) => boolean>([
   ['/ready', ({ isReady }) => isReady],
 ]);
 const METRICS_PATH = '/metrics';
-const ENDPOINT = /^\[?(.+?)\]?:(\d{1,5})$/;
+const ENDPOINT_PATTERN = /^\[?(.+?)\]?:(\d{1,5})$/;
 const REQUEST_LINE = /^(GET|HEAD) (\/[^\s?]*)(?:\?\S*)? HTTP\/1\.[01]\r?\n/;
 const END_OF_HEAD = /\r?\n\r?\n/;
 const STATUS = {
@@ -23,7 +23,7 @@ const STATUS = {
   notFound: '404 Not Found',
   unavailable: '503 Service Unavailable',
 };
-const TEXT = 'text/plain';
+const TEXT_CONTENT_TYPE = 'text/plain';
 
 export const MAX_CONNECTIONS = 256;
 /** The timeout for a whole connection, however slowly the peer sends or reads. */
@@ -71,7 +71,7 @@ interface HttpResponse {
  * @throws ConfigurationError if the endpoint is invalid or can't be bound.
  */
 export async function serveHealth(endpoint: string, source: HealthSource): Promise<HealthServer> {
-  const [, host, port] = ENDPOINT.exec(endpoint) ?? [];
+  const [, host, port] = ENDPOINT_PATTERN.exec(endpoint) ?? [];
   if (host === undefined) {
     throw new ConfigurationError(withFields`expected host:port: healthEndpoint=${endpoint}`);
   }
@@ -204,7 +204,7 @@ class ResponseProvider {
       this.#scheduleMetrics();
     } else {
       const text = `supported requests: GET ${[...PROBES.keys(), METRICS_PATH].join(', ')}\n`;
-      send(createResponse(path === undefined ? STATUS.bad : STATUS.notFound, TEXT, text));
+      send(createResponse(path === undefined ? STATUS.bad : STATUS.notFound, TEXT_CONTENT_TYPE, text));
     }
   }
 
@@ -233,8 +233,8 @@ class ResponseProvider {
     const startMs = performance.now();
     this.#scrapers.clear();
     const response = await this.#source.metrics().then(
-      (text) => createResponse(STATUS.ok, `${TEXT}; version=0.0.4`, text),
-      (error) => createResponse(STATUS.unavailable, TEXT, `${toError(error).message}\n`),
+      (text) => createResponse(STATUS.ok, `${TEXT_CONTENT_TYPE}; version=0.0.4`, text),
+      (error) => createResponse(STATUS.unavailable, TEXT_CONTENT_TYPE, `${toError(error).message}\n`),
     );
     for (const send of waiting) {
       send(response);

@@ -52,7 +52,7 @@ interface ThreadRow {
   readonly newName: string;
 }
 
-const NATIVE: ThreadRow = {
+const NATIVE_RESOURCE_THREAD: ThreadRow = {
   thread: 'native',
   roles: ['native'],
   classicName: 'aeron-md-nra',
@@ -64,7 +64,7 @@ const THREADS: Readonly<Record<'DEDICATED' | 'SHARED_NETWORK', readonly ThreadRo
   DEDICATED: [
     { thread: 'sender', roles: ['sender'], classicName: 'sender', newName: 'aeron-md-snd' },
     { thread: 'receiver', roles: ['receiver'], classicName: 'receiver', newName: 'aeron-md-rcv' },
-    NATIVE,
+    NATIVE_RESOURCE_THREAD,
   ],
   SHARED_NETWORK: [
     {
@@ -73,7 +73,7 @@ const THREADS: Readonly<Record<'DEDICATED' | 'SHARED_NETWORK', readonly ThreadRo
       classicName: '[sender, receiver]',
       newName: 'aeron-md-net',
     },
-    NATIVE,
+    NATIVE_RESOURCE_THREAD,
   ],
 };
 

@@ -41,16 +41,16 @@ export class MediaDriver implements AsyncDisposable {
    * because the error also goes to `errorHandler`.
    */
   readonly closed: Promise<void>;
-  readonly #running: RunningDriver;
+  readonly #runningDriver: RunningDriver;
   readonly #setup: DriverSetup;
-  #delivering: Promise<void> | undefined;
+  #deliveryPromise: Promise<void> | undefined;
   #isClosed = false;
 
   private constructor(setup: DriverSetup, running: RunningDriver) {
     this.config = setup.config;
     this.#setup = setup;
     this.closed = running.server.closed;
-    this.#running = running;
+    this.#runningDriver = running;
     const onEnd = (): void => {
       this.#isClosed = true;
     };
@@ -136,7 +136,7 @@ export class MediaDriver implements AsyncDisposable {
    * How the driver sends and receives datagrams: `offload`, `batch` or `dgram`; see the setting `datagramTransport`.
    */
   get datagramTransport(): string {
-    return this.#running.datagramTransport;
+    return this.#runningDriver.datagramTransport;
   }
 
   /**
@@ -145,7 +145,7 @@ export class MediaDriver implements AsyncDisposable {
    * @throws ConfigurationError in other modes.
    */
   get invoker(): AgentInvoker {
-    const { invoker } = this.#running;
+    const { invoker } = this.#runningDriver;
     if (invoker === undefined) {
       const { threadingMode } = this.config;
       throw new ConfigurationError(
@@ -157,13 +157,13 @@ export class MediaDriver implements AsyncDisposable {
 
   /** Makes the open driver keep the process alive, which is the default. No effect in INVOKER mode. */
   ref(): this {
-    this.#running.server.setKeepAlive(true);
+    this.#runningDriver.server.setKeepAlive(true);
     return this;
   }
 
   /** Lets the process exit while the driver is open. The driver then stops with the process. */
   unref(): this {
-    this.#running.server.setKeepAlive(false);
+    this.#runningDriver.server.setKeepAlive(false);
     return this;
   }
 
@@ -188,7 +188,7 @@ export class MediaDriver implements AsyncDisposable {
    * @throws the error that the driver failed with, as `closed` does.
    */
   close(): Promise<void> {
-    const { server, invoker } = this.#running;
+    const { server, invoker } = this.#runningDriver;
     return invoker === undefined ? this.deliver().then(() => server.close()) : server.close();
   }
 
@@ -198,17 +198,17 @@ export class MediaDriver implements AsyncDisposable {
    */
   deliver(): Promise<void> {
     const { platform, config, hooks } = this.#setup;
-    if (this.#isClosed || this.#running.invoker !== undefined || config.closeTimeoutNs === 0) {
+    if (this.#isClosed || this.#runningDriver.invoker !== undefined || config.closeTimeoutNs === 0) {
       return Promise.resolve();
     }
-    this.#delivering ??= deliverAtClose(platform, config, () => this.#isClosed)
+    this.#deliveryPromise ??= deliverAtClose(platform, config, () => this.#isClosed)
       .catch((error) => [toError(error)])
       .then((errors) => {
         for (const error of errors) {
           hooks.onError(error);
         }
       });
-    return this.#delivering;
+    return this.#deliveryPromise;
   }
 
   /**
@@ -218,7 +218,7 @@ export class MediaDriver implements AsyncDisposable {
    * @internal
    */
   fail(error: Error): Promise<void> {
-    return this.#running.server.fail(error);
+    return this.#runningDriver.server.fail(error);
   }
 
   /** As `close`, for `await using`. */

@@ -28,19 +28,19 @@ const RECORDING_EVENTS_STREAM_ID = 30;
 const FIRST_RANDOM_STREAM_ID = 2 ** 30;
 
 // The client names of the servers, in this implementation and in Java Aeron.
-const MODULE = /^(consensus-module|cluster-backup)\b/;
-const SERVICE = /^clustered-service\b/;
-const ARCHIVE = /^archive($| archiveId=)/;
+const MODULE_NAME_PATTERN = /^(consensus-module|cluster-backup)\b/;
+const SERVICE_NAME_PATTERN = /^clustered-service\b/;
+const ARCHIVE_NAME_PATTERN = /^archive($| archiveId=)/;
 
 /** Describes an internal stream of a cluster or an archive. @returns undefined for an application's stream. */
 export function streamPurposeOf(flow: Flow): string | undefined {
   const { publication, readers, source } = flow;
   const names = [publication?.client.name ?? '', ...readers.map(({ subscriber }) => subscriber.client.name)];
-  const hasModule = names.some((name) => MODULE.test(name));
+  const hasModule = names.some((name) => MODULE_NAME_PATTERN.test(name));
   // The driver of Java Aeron 1.47 does not report a publication's owner, so the consensus module may be the unknown
   // publisher.
   const isServiceStream = SERVICE_STREAM_IDS.includes(source.streamId) || publication?.client.id === 0;
-  const hasMember = hasModule || (isServiceStream && names.some((name) => SERVICE.test(name)));
+  const hasMember = hasModule || (isServiceStream && names.some((name) => SERVICE_NAME_PATTERN.test(name)));
   const purpose = archivePurposeOf(flow) ?? (hasMember ? CLUSTER_STREAMS[source.streamId] : undefined);
   if (purpose !== undefined || !hasModule) {
     return purpose;
@@ -62,13 +62,13 @@ export function relevanceOf(flow: Flow): number {
  * replays.
  */
 function archivePurposeOf({ driver, publication, readers, source: { id, streamId } }: Flow): string | undefined {
-  if (ARCHIVE.test(publication?.client.name ?? '')) {
+  if (ARCHIVE_NAME_PATTERN.test(publication?.client.name ?? '')) {
     const isReplay = driver.archives.some(({ replayIds }) => replayIds.includes(id));
     if (!isReplay && streamId !== ARCHIVE_REQUEST_STREAM_ID) {
       return streamId === RECORDING_EVENTS_STREAM_ID ? 'Recording events' : 'Archive responses';
     }
   }
-  const archives = readers.find(({ subscriber }) => ARCHIVE.test(subscriber.client.name))?.driver.archives;
+  const archives = readers.find(({ subscriber }) => ARCHIVE_NAME_PATTERN.test(subscriber.client.name))?.driver.archives;
   const isRecorded = archives?.some(({ recordings }) => recordings.some((each) => each.streamId === streamId));
   return isRecorded === false ? 'Archive requests' : undefined;
 }

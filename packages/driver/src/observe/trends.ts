@@ -13,14 +13,14 @@ interface TrendEntry {
 }
 
 export class Trends {
-  #before = new Map<string, TrendEntry>();
+  #previousEntries = new Map<string, TrendEntry>();
   #current = new Map<string, TrendEntry>();
   #nowMs = 0;
   #elapsedMs = 0;
 
   /** Starts a new sample. @param nowMs the time from a monotonic clock. */
   beginSample(nowMs: number): void {
-    this.#before = this.#current;
+    this.#previousEntries = this.#current;
     this.#current = new Map();
     this.#elapsedMs = nowMs - this.#nowMs;
     this.#nowMs = nowMs;
@@ -31,7 +31,7 @@ export class Trends {
   }
 
   count(key: string, value = 0): CountReading {
-    const before = this.#before.get(key) ?? { value, sinceMs: this.#nowMs, recent: 0 };
+    const before = this.#previousEntries.get(key) ?? { value, sinceMs: this.#nowMs, recent: 0 };
     const growth = Math.max(0, value - before.value);
     const recent = growth + (this.#nowMs - before.sinceMs < RECENT_MS ? before.recent : 0);
     this.#current.set(key, { value, sinceMs: growth > 0 ? this.#nowMs : before.sinceMs, recent });
@@ -43,7 +43,7 @@ export class Trends {
     if (!isTrue) {
       return 0;
     }
-    const before = this.#before.get(key);
+    const before = this.#previousEntries.get(key);
     const entry = before?.value === value ? before : { value, sinceMs: this.#nowMs, recent: 0 };
     this.#current.set(key, entry);
     return Math.round(this.#nowMs - entry.sinceMs);

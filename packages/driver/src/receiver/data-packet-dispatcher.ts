@@ -167,7 +167,7 @@ export class DataPacketDispatcher {
     const interest = this.#interests.get(streamId);
     if (interest?.sessions.get(sessionId)?.image === image) {
       if (image.isEndOfStream) {
-        interest.forget(sessionId);
+        interest.removeSession(sessionId);
       } else {
         interest.enter(sessionId, 'ON_COOL_DOWN');
       }
@@ -185,7 +185,7 @@ export class DataPacketDispatcher {
   removeSession(streamId: number, sessionId: number, state: 'ON_COOL_DOWN' | 'INIT_IN_PROGRESS'): void {
     const interest = this.#interests.get(streamId);
     if (interest !== undefined && interest.sessions.get(sessionId)?.state === state) {
-      interest.forget(sessionId);
+      interest.removeSession(sessionId);
     }
   }
 
@@ -270,7 +270,7 @@ export class DataPacketDispatcher {
       const interest = this.#interests.get(streamId);
       const session = interest?.sessions.get(sessionId);
       if (session?.state === 'PENDING_SETUP_FRAME' && session.deadlineNs === deadlineNs) {
-        interest?.forget(sessionId);
+        interest?.removeSession(sessionId);
         count++;
       }
     }

@@ -27,7 +27,7 @@ export class ImageWriter {
   readonly #log: MappedLog;
   readonly #termLength: number;
   readonly #initialTermId: number;
-  readonly #missing: MissingRanges;
+  readonly #missingRanges: MissingRanges;
   readonly #position = new Int64Cell();
 
   constructor(log: MappedLog, { activeTermId, termOffset, termLength, initialTermId }: ReceiverImageSpec) {
@@ -35,7 +35,7 @@ export class ImageWriter {
     this.#termLength = termLength;
     this.#initialTermId = initialTermId;
     this.floor.value = computePosition(activeTermId, termOffset, termLength, initialTermId);
-    this.#missing = new MissingRanges(this.floor.value);
+    this.#missingRanges = new MissingRanges(this.floor.value);
   }
 
   /**
@@ -49,7 +49,7 @@ export class ImageWriter {
       return;
     }
     this.#position.value = termCount * this.#termLength + termOffset;
-    if (this.#missing.tryAppend(this.#position, termBytes)) {
+    if (this.#missingRanges.tryAppend(this.#position, termBytes)) {
       insertFrames(term, termOffset, datagram.buffer, datagram.offset, datagram.length);
     } else {
       this.#insertOutOfOrder(term, termOffset, datagram, termBytes);
@@ -64,8 +64,8 @@ export class ImageWriter {
     const { terms, metadata } = this.#log;
     const term = terms[indexByTerm(this.#initialTermId, termId)];
     this.#position.value = ((termId - this.#initialTermId) | 0) * this.#termLength + termOffset;
-    this.#missing.discardBelow(this.floor);
-    if (term === undefined || !this.#missing.tryFill(this.#position, length)) {
+    this.#missingRanges.discardBelow(this.floor);
+    if (term === undefined || !this.#missingRanges.tryFill(this.#position, length)) {
       return false;
     }
     fillGap(metadata, term, termId, termOffset, length);
@@ -74,7 +74,7 @@ export class ImageWriter {
 
   #insertOutOfOrder(term: AtomicBuffer, termOffset: number, datagram: ReceivedDatagram, termBytes: number): void {
     const { buffer, offset, length } = datagram;
-    const missing = this.#missing;
+    const missing = this.#missingRanges;
     const position = this.#position;
     missing.discardBelow(this.floor);
     if (missing.tryFill(position, termBytes)) {

@@ -84,7 +84,7 @@ export class ReceiveChannelEndpoints {
     if (endpoint !== undefined) {
       this.#images.onEndpointClosing(endpoint);
       endpoint.transports.closeAll();
-      this.#forget(endpoint);
+      this.#removeEndpoint(endpoint);
     }
     this.#dependencies.outbox.send({ kind: 'endpoint-closed', endpointId });
   }
@@ -208,7 +208,7 @@ export class ReceiveChannelEndpoints {
 
   #onFailed(endpoint: ReceiveChannelEndpoint, destinationId: number, error: unknown): void {
     if (destinationId === ENDPOINT_ITSELF) {
-      this.#forget(endpoint);
+      this.#removeEndpoint(endpoint);
     }
     this.#postFailure(endpoint.endpointId, destinationId, error);
   }
@@ -220,7 +220,7 @@ export class ReceiveChannelEndpoints {
     this.#dependencies.outbox.send({ kind: 'endpoint-failed', endpointId, destinationId, message, osCode: code });
   }
 
-  #forget(endpoint: ReceiveChannelEndpoint): void {
+  #removeEndpoint(endpoint: ReceiveChannelEndpoint): void {
     endpoint.job.close();
     this.#paths.remove(endpoint);
     this.#endpoints.splice(this.#endpoints.indexOf(endpoint), 1);

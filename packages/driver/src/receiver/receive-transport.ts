@@ -213,7 +213,7 @@ export class TransportTable implements TransportSlots {
     }
     const { datagrams, security, time } = this.#dependencies;
     const sockets = security?.sockets(channel.security ?? this.#command.channel.security, false) ?? datagrams;
-    const options = this.#options(destinationId, channel);
+    const options = this.#transportOptions(destinationId, channel);
     let socket: DatagramSocket;
     try {
       socket = sockets.open({ ...transportSocketOptions(options), onReadable: this.#onReadable });
@@ -263,7 +263,7 @@ export class TransportTable implements TransportSlots {
     }
   }
 
-  #options(destinationId: number, channel: UdpChannel): TransportOptions {
+  #transportOptions(destinationId: number, channel: UdpChannel): TransportOptions {
     const { config, ports } = this.#dependencies;
     return {
       destinationId,

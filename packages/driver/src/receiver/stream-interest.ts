@@ -76,7 +76,7 @@ export class StreamInterest<Image> {
   enter(sessionId: number, state: SessionState, identity = ''): DispatcherSession<Image> | undefined {
     const limit = state === 'NO_INTEREST' ? MAX_UNWANTED_SESSIONS : MAX_COOL_DOWN_SESSIONS;
     if ((state === 'NO_INTEREST' || state === 'ON_COOL_DOWN') && this.#counts[state] >= limit) {
-      this.forget(sessionId);
+      this.removeSession(sessionId);
       return undefined;
     }
     let session = this.sessions.get(sessionId);
@@ -92,7 +92,7 @@ export class StreamInterest<Image> {
     return session;
   }
 
-  forget(sessionId: number): void {
+  removeSession(sessionId: number): void {
     const session = this.sessions.get(sessionId);
     if (session !== undefined) {
       this.#count(session, -1);
@@ -106,7 +106,7 @@ export class StreamInterest<Image> {
       if (session.image !== undefined) {
         images.push(session.image);
       }
-      this.forget(session.sessionId);
+      this.removeSession(session.sessionId);
     }
     return images;
   }

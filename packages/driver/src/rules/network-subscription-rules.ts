@@ -88,7 +88,7 @@ export function checkSubscriptionOptions(
     ['rejoin', requested.isRejoin, existing.isRejoin],
     ['isResponse', requested.isResponse, existing.isResponse],
   ];
-  const clash = options.find(([, wants, has]) => wants !== has);
+  const clash = options.find(([, requested, existing]) => requested !== existing);
   if (clash !== undefined) {
     throwInvalidUri(
       channel,

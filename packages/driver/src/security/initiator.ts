@@ -81,7 +81,7 @@ export class HandshakeInitiator {
   /** Sends the initiations that are due. */
   advance(link: Link): void {
     const { keyring, nowMs, keyGuesses: guesses } = this.#table.dependencies;
-    const { own: ownKey } = keyring;
+    const { ownKey } = keyring;
     if (ownKey === undefined || nowMs < link.nextAttemptMs || !link.needsHandshake(nowMs, ownKey)) {
       return;
     }

@@ -86,15 +86,15 @@ export interface OwnKey {
 
 export class Keyring {
   /** Undefined before the first `update`. */
-  own: OwnKey | undefined;
+  ownKey: OwnKey | undefined;
   /** Whether the peers file lists the driver's own key as that of a member or a replica. */
   isServer = false;
   readonly #crypto: Cryptography;
   readonly #isLocalHost: (host: string) => boolean;
-  readonly #revoked = new Map<string, PeerKey>();
+  readonly #revokedKeys = new Map<string, PeerKey>();
   #peers = new Map<string, PeerKey>();
   /** The driver's own key, if the peers file does not list it. */
-  #unlisted: PeerKey | undefined;
+  #unlistedKey: PeerKey | undefined;
   /**
    * The keys of the members and replicas. They have a separate list, so that searching them does not mean scanning
    * thousands of client keys.
@@ -123,8 +123,9 @@ export class Keyring {
     const unlisted: PeerEntry = { role: 'member', key: ownKey, name: 'this-driver', cluster, addresses: [] };
     this.#peers = new Map();
     for (const { role, key, name, addresses } of [unlisted, ...peers]) {
-      const peer = this.#peers.get(key) ?? before.get(key) ?? this.#revoked.get(key) ?? new PeerKey(this.#crypto, key);
-      this.#revoked.delete(key);
+      const peer =
+        this.#peers.get(key) ?? before.get(key) ?? this.#revokedKeys.get(key) ?? new PeerKey(this.#crypto, key);
+      this.#revokedKeys.delete(key);
       peer.isRevoked = false;
       peer.name = name;
       peer.role = key === ownKey ? 'member' : role;
@@ -135,19 +136,19 @@ export class Keyring {
     for (const [key, peer] of before) {
       if (!this.#peers.has(key)) {
         peer.isRevoked = true;
-        this.#revoked.set(key, peer);
+        this.#revokedKeys.set(key, peer);
       }
     }
-    for (const key of [...this.#revoked.keys()].slice(0, -REVOKED_MAX)) {
-      this.#revoked.delete(key);
+    for (const key of [...this.#revokedKeys.keys()].slice(0, -REVOKED_MAX)) {
+      this.#revokedKeys.delete(key);
     }
     const all = [...this.#peers.values()];
     this.#servers = all.filter(({ role }) => role !== 'client');
     this.#listedHosts = new Set(all.flatMap(({ hosts }) => hosts));
     const peer = this.#peers.get(ownKey) as PeerKey;
-    this.#unlisted = peers.some(({ key }) => key === ownKey) ? undefined : peer;
+    this.#unlistedKey = peers.some(({ key }) => key === ownKey) ? undefined : peer;
     this.isServer = peers.some(({ key, role }) => key === ownKey && role !== 'client');
-    this.own = this.own?.peer === peer ? this.own : { pair, peer, cluster };
+    this.ownKey = this.ownKey?.peer === peer ? this.ownKey : { pair, peer, cluster };
   }
 
   /**
@@ -156,7 +157,7 @@ export class Keyring {
    */
   find(publicKey: Uint8Array): PeerKey | undefined {
     const key = encodeKey(publicKey);
-    return this.#peers.get(key) ?? this.#revoked.get(key);
+    return this.#peers.get(key) ?? this.#revokedKeys.get(key);
   }
 
   /** The keys that may respond at a host. */
@@ -206,7 +207,7 @@ export class Keyring {
    * key's line locks out copies of the key on other machines.
    */
   #isValidAt(peer: PeerKey, host: string): boolean {
-    if (peer === this.#unlisted && !this.#isLocalHost(host)) {
+    if (peer === this.#unlistedKey && !this.#isLocalHost(host)) {
       return false;
     }
     return peer.hosts.includes(host) || (peer.hosts.length === 0 && !this.#listedHosts.has(host));
@@ -225,13 +226,13 @@ export const TIMESTAMPS_KEPT = 512;
 
 export class TimestampWindow {
   /** The accepted timestamps, in ascending order. */
-  readonly #seen: number[] = [];
+  readonly #acceptedTimestamps: number[] = [];
   #floor = Number.NEGATIVE_INFINITY;
   #nextOldAcceptMs = 0;
 
   /** Records an initiation's timestamp. @returns whether to respond to the initiation. */
   accept(timestamp: number, nowMs: number): boolean {
-    const seen = this.#seen;
+    const seen = this.#acceptedTimestamps;
     if (timestamp <= this.#floor) {
       const isDue = nowMs >= this.#nextOldAcceptMs;
       this.#nextOldAcceptMs = isDue ? nowMs + OLD_TIMESTAMP_INTERVAL_MS : this.#nextOldAcceptMs;
@@ -258,7 +259,7 @@ export class TimestampWindow {
   confirm(timestamp: number): void {
     if (timestamp <= this.#floor) {
       this.#floor = Number.NEGATIVE_INFINITY;
-      this.#seen.splice(0, this.#seen.length, timestamp);
+      this.#acceptedTimestamps.splice(0, this.#acceptedTimestamps.length, timestamp);
     }
   }
 }

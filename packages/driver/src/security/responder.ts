@@ -43,7 +43,7 @@ interface SentResponse {
 
 export class HandshakeResponder {
   /** The sent responses, keyed by the index in their initiation. */
-  readonly #sent = new Map<number, SentResponse>();
+  readonly #sentResponses = new Map<number, SentResponse>();
   readonly #table: LinkTable;
   readonly #initiator: HandshakeInitiator;
 
@@ -54,7 +54,7 @@ export class HandshakeResponder {
 
   onInitiation(datagram: Uint8Array, address: string, port: number): void {
     const { dependencies } = this.#table;
-    const { own } = dependencies.keyring;
+    const { ownKey: own } = dependencies.keyring;
     if (
       own === undefined ||
       this.#resendIfDuplicate(datagram, address, port) ||
@@ -84,9 +84,9 @@ export class HandshakeResponder {
   }
 
   onTick(): void {
-    for (const [index, { session }] of this.#sent) {
+    for (const [index, { session }] of this.#sentResponses) {
       if (!this.#isUnconfirmed(session)) {
-        this.#sent.delete(index);
+        this.#sentResponses.delete(index);
       }
     }
   }
@@ -96,7 +96,7 @@ export class HandshakeResponder {
    * @returns whether the initiation was a duplicate.
    */
   #resendIfDuplicate(datagram: Uint8Array, address: string, port: number): boolean {
-    const sent = this.#sent.get(getInt32(datagram, 0));
+    const sent = this.#sentResponses.get(getInt32(datagram, 0));
     if (sent === undefined || sent.count >= RESPONSES_MAX || !this.#isUnconfirmed(sent.session)) {
       return false;
     }
@@ -166,7 +166,7 @@ export class HandshakeResponder {
     const datagram = concatBytes(header(Kind.RESPONSE, remoteIndex), response.message, new Uint8Array(MAC_LENGTH));
     putMac(dependencies.crypto, peer.macKey, datagram, RESPONSE_MAC1_OFFSET);
     table.send(datagram, datagram.length, address);
-    this.#sent.set(remoteIndex, { initiation: bytes, response: datagram, session, count: 1 });
+    this.#sentResponses.set(remoteIndex, { initiation: bytes, response: datagram, session, count: 1 });
   }
 
   #isAcceptable(payload: InitiationPayload, { own, peer, address }: Origin, renews: Link | undefined): boolean {

@@ -8,8 +8,8 @@ import { SharedKeys, type SharedSecurity } from './shared-keys.ts';
 
 export class RevokedClients {
   readonly #sharedKeys: SharedKeys | undefined;
-  #listed: readonly Identity[] = [];
-  readonly #revoked = new Set<Identity>();
+  #listedIdentities: readonly Identity[] = [];
+  readonly #revokedIdentities = new Set<Identity>();
 
   constructor(security: SharedSecurity | undefined) {
     this.#sharedKeys = security && new SharedKeys(security.keyMemory);
@@ -22,18 +22,18 @@ export class RevokedClients {
    */
   has(identity: Identity): boolean {
     this.#read();
-    return this.#revoked.has(identity);
+    return this.#revokedIdentities.has(identity);
   }
 
   #read(): void {
     const peers = this.#sharedKeys?.readChanged()?.peers;
     if (peers !== undefined) {
-      for (const identity of this.#listed) {
-        this.#revoked.add(identity);
+      for (const identity of this.#listedIdentities) {
+        this.#revokedIdentities.add(identity);
       }
-      this.#listed = peers.flatMap(({ name }): Identity[] => [`client:${name}`, `replica:${name}`]);
-      for (const identity of this.#listed) {
-        this.#revoked.delete(identity);
+      this.#listedIdentities = peers.flatMap(({ name }): Identity[] => [`client:${name}`, `replica:${name}`]);
+      for (const identity of this.#listedIdentities) {
+        this.#revokedIdentities.delete(identity);
       }
     }
   }

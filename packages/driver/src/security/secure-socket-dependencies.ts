@@ -137,7 +137,7 @@ export class SecureSocketDependencies {
    * its own sessions with that key.
    */
   onAccepted(peer: PeerKey, address: string): void {
-    const isOwnDriver = peer === this.keyring.own?.peer && this.isLocalHost(canonicalHost(address));
+    const isOwnDriver = peer === this.keyring.ownKey?.peer && this.isLocalHost(canonicalHost(address));
     if (isOwnDriver || peer.noticeCount >= NOTICES_PER_KEY) {
       return;
     }

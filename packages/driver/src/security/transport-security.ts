@@ -83,8 +83,8 @@ export class TransportSecurity {
       socket.onTick(keys !== undefined);
       this.#isHandshaking ||= socket.isHandshaking;
     }
-    if (keyring.own !== undefined) {
-      dropReporter.onTick(nowMs, keyring.own.peer);
+    if (keyring.ownKey !== undefined) {
+      dropReporter.onTick(nowMs, keyring.ownKey.peer);
     }
   }
 }

@@ -209,10 +209,10 @@ export class ConnectionSetup {
    */
   followSpies(now: CycleTime): void {
     const spyPosition = this.#state.maxSpyPosition;
-    const isTooFar =
+    const isSpyTooFarAhead =
       now.ns < this.#unsolicitedSetupNs + JOIN_TIMEOUT_NS &&
       spyPosition > this.#unsolicitedPosition + (this.#spec.termLength >> 2);
-    if (!isTooFar) {
+    if (!isSpyTooFarAhead) {
       this.#position.proposeMaxRelease(spyPosition);
     }
   }

@@ -51,7 +51,7 @@ export class MultiDestination {
   /**
    * The most recently removed manual destinations. Their receivers keep sending status messages until they time out.
    */
-  readonly #removed: Destination[] = [];
+  readonly #removedDestinations: Destination[] = [];
   readonly #clock: Clock;
   readonly #countIndicator: AtomicCounter | undefined;
   #startIndex = 0;
@@ -238,7 +238,7 @@ export class MultiDestination {
   wasRemoved(idLow: number, idHigh: number): boolean {
     const belongsToReceiver = ({ isReceiverIdKnown, receiverIdLow, receiverIdHigh }: Destination): boolean =>
       isReceiverIdKnown && receiverIdLow === idLow && receiverIdHigh === idHigh;
-    return this.#removed.some(belongsToReceiver) && !this.#destinations.some(belongsToReceiver);
+    return this.#removedDestinations.some(belongsToReceiver) && !this.#destinations.some(belongsToReceiver);
   }
 
   #indexOf(idLow: number, idHigh: number, sourceAddress: string, sourcePort: number): number {
@@ -296,9 +296,9 @@ export class MultiDestination {
     }
     if (
       this.mode === 'manual' &&
-      this.#removed.push(this.#destinations[index] as Destination) > MAX_REMOVED_DESTINATIONS
+      this.#removedDestinations.push(this.#destinations[index] as Destination) > MAX_REMOVED_DESTINATIONS
     ) {
-      this.#removed.shift();
+      this.#removedDestinations.shift();
     }
     this.#destinations[index] = this.#destinations[last] as Destination;
     this.#destinations.pop();

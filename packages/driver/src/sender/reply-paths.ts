@@ -73,7 +73,7 @@ export class ReplyPath<User> {
   lastContactNs = Number.NEGATIVE_INFINITY;
   /** The random number in the path challenge, and the destination to which the challenge was sent. */
   nonce = 0n;
-  challenged: SocketAddress | undefined = undefined;
+  challengedAddress: SocketAddress | undefined = undefined;
   hasResponded = false;
   /** The bytes that may still be sent while the path is not validated. */
   creditLength = 0;
@@ -105,7 +105,7 @@ export class ReplyPath<User> {
   }
 
   get isValidated(): boolean {
-    return this.hasResponded && this.challenged === this.destination;
+    return this.hasResponded && this.challengedAddress === this.destination;
   }
 
   /**
@@ -133,7 +133,7 @@ export class ReplyPaths<User> {
   /** The paths by the receiver's address and UDP port. Each socket of a receiver has one path. */
   readonly #bySource = new Map<string, Map<number, ReplyPath<User>>>();
   /** The paths that no endpoint uses, in the order in which `#sweep` checks them. */
-  readonly #unused = new Set<ReplyPath<User>>();
+  readonly #unusedPaths = new Set<ReplyPath<User>>();
   readonly #randomInt32: () => number;
   readonly #challengeFrame = new RttMeasurementFlyweight().wrap(AtomicBuffer.allocate(RTT_MEASUREMENT_BLOCK_LENGTH), 0);
 
@@ -150,7 +150,7 @@ export class ReplyPaths<User> {
   take(keyName: string, id: bigint, user: User): ReplyPath<User> {
     const path = this.#getOrCreate(keyName, id);
     path.user = user;
-    this.#unused.delete(path);
+    this.#unusedPaths.delete(path);
     return path;
   }
 
@@ -158,7 +158,7 @@ export class ReplyPaths<User> {
   release(path: ReplyPath<User>, user: User): void {
     if (path.user === user) {
       path.user = undefined;
-      this.#unused.add(path);
+      this.#unusedPaths.add(path);
     }
   }
 
@@ -215,8 +215,8 @@ export class ReplyPaths<User> {
   /** @cold */
   #challenge(path: ReplyPath<User>, socket: DatagramSocket): void {
     const { destination, target } = path;
-    if (path.challenged !== destination) {
-      path.challenged = destination;
+    if (path.challengedAddress !== destination) {
+      path.challengedAddress = destination;
       path.hasResponded = false;
       path.nonce = (BigInt(this.#randomInt32()) << 32n) | BigInt(this.#randomInt32() >>> 0);
     }
@@ -263,22 +263,22 @@ export class ReplyPaths<User> {
       this.#sweep();
       path = new ReplyPath(name, keyName, id);
       this.#byName.set(name, path);
-      this.#unused.add(path);
+      this.#unusedPaths.add(path);
     }
     return path;
   }
 
   /** @cold */
   #sweep(): void {
-    for (let i = 0; i < SWEEP_COUNT && this.#unused.size > 0; i++) {
-      const path = this.#unused.values().next().value as ReplyPath<User>;
-      const isDropped = this.#isInactive(path) || this.#unused.size >= MAX_UNUSED_PATHS;
-      this.#unused.delete(path);
+    for (let i = 0; i < SWEEP_COUNT && this.#unusedPaths.size > 0; i++) {
+      const path = this.#unusedPaths.values().next().value as ReplyPath<User>;
+      const isDropped = this.#isInactive(path) || this.#unusedPaths.size >= MAX_UNUSED_PATHS;
+      this.#unusedPaths.delete(path);
       if (isDropped) {
         this.#releaseAddress(path);
         this.#byName.delete(path.name);
       } else {
-        this.#unused.add(path);
+        this.#unusedPaths.add(path);
       }
     }
   }

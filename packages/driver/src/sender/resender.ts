@@ -226,7 +226,7 @@ class Resender {
     }
     if (offset > termOffset) {
       this.#counters.onRetransmit(offset - termOffset);
-      this.#count(index, position | 0);
+      this.#countRetransmission(index, position | 0);
     }
   }
 
@@ -251,7 +251,7 @@ class Resender {
   }
 
   /** Counts one retransmission of a range. @param index the range's index in `#starts`, or -1 if the range is new. */
-  #count(index: number, start: number): void {
+  #countRetransmission(index: number, start: number): void {
     if (index >= 0) {
       this.#resendCounts[index] = Math.min((this.#resendCounts[index] as number) + 1, FULL_RESEND_COUNT);
     } else {

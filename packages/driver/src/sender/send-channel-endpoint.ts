@@ -93,7 +93,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   readonly #part: TermBatch;
   #receivedCount = 0;
   #receivedBytes: Uint8Array | undefined = undefined;
-  #received: AtomicBuffer | undefined = undefined;
+  #receivedBuffer: AtomicBuffer | undefined = undefined;
 
   constructor(options: SendChannelEndpointOptions) {
     this.endpointId = options.endpointId;
@@ -230,7 +230,9 @@ export class SendChannelEndpoint implements DestinationSocket {
   /** Wraps a received datagram. @returns the same buffer object while the transport reuses its memory. */
   onDatagram(bytes: Uint8Array): AtomicBuffer {
     this.#receivedCount = (this.#receivedCount + 1) | 0;
-    return this.#receivedBytes === bytes && this.#received !== undefined ? this.#received : this.#wrap(bytes);
+    return this.#receivedBytes === bytes && this.#receivedBuffer !== undefined
+      ? this.#receivedBuffer
+      : this.#wrap(bytes);
   }
 
   publicationOf(sessionId: number, streamId: number): SenderPublication | undefined {
@@ -461,7 +463,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   #wrap(bytes: Uint8Array): AtomicBuffer {
     const buffer = new AtomicBuffer(bytes);
     this.#receivedBytes = bytes;
-    this.#received = buffer;
+    this.#receivedBuffer = buffer;
     return buffer;
   }
 

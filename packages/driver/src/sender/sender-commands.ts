@@ -45,9 +45,9 @@ export class SenderCommands {
   readonly #ports: WildcardPortManager;
   readonly #paths: ReplyPaths<SendChannelEndpoint>;
   /** Endpoints whose sockets are being opened. */
-  readonly #opening: SendChannelEndpoint[] = [];
+  readonly #openingEndpoints: SendChannelEndpoint[] = [];
   /** Endpoints whose sockets are being reconnected. */
-  readonly #reconnecting: SendChannelEndpoint[] = [];
+  readonly #reconnectingEndpoints: SendChannelEndpoint[] = [];
 
   constructor(resources: SenderResources, shared: SenderShared, poll: (endpoint: SendChannelEndpoint) => number) {
     this.#poll = poll;
@@ -67,12 +67,12 @@ export class SenderCommands {
 
   /** Tells the conductor which endpoints have opened, failed or reconnected. @returns the number of such endpoints. */
   checkSockets(): number {
-    let count = this.#reconnecting.length === 0 ? 0 : this.#checkReconnecting();
-    for (let i = this.#opening.length - 1; i >= 0; i--) {
-      const endpoint = this.#opening[i] as SendChannelEndpoint;
+    let count = this.#reconnectingEndpoints.length === 0 ? 0 : this.#checkReconnecting();
+    for (let i = this.#openingEndpoints.length - 1; i >= 0; i--) {
+      const endpoint = this.#openingEndpoints[i] as SendChannelEndpoint;
       const { failure } = endpoint.sockets;
       if (failure !== undefined || endpoint.sockets.isOpen) {
-        this.#opening.splice(i, 1);
+        this.#openingEndpoints.splice(i, 1);
         count++;
         if (failure === undefined) {
           this.#onOpened(endpoint);
@@ -91,8 +91,8 @@ export class SenderCommands {
       publication.sendLastHeartbeats();
       publication.release();
     }
-    this.#opening.length = 0;
-    this.#reconnecting.length = 0;
+    this.#openingEndpoints.length = 0;
+    this.#reconnectingEndpoints.length = 0;
     for (const endpoint of this.endpoints.splice(0)) {
       endpoint.close();
     }
@@ -131,7 +131,7 @@ export class SenderCommands {
     try {
       const endpoint = this.#createEndpoint(command);
       this.endpoints.push(endpoint);
-      this.#opening.push(endpoint);
+      this.#openingEndpoints.push(endpoint);
     } catch (error) {
       this.#onOpenFailed(endpointId, error instanceof Error ? error : new Error(String(error)));
     }
@@ -205,8 +205,8 @@ export class SenderCommands {
 
   #drop(endpoint: SendChannelEndpoint): void {
     remove(this.endpoints, endpoint);
-    remove(this.#opening, endpoint);
-    remove(this.#reconnecting, endpoint);
+    remove(this.#openingEndpoints, endpoint);
+    remove(this.#reconnectingEndpoints, endpoint);
     endpoint.close();
   }
 
@@ -215,18 +215,18 @@ export class SenderCommands {
     endpoint?.onResolved(name, address);
     if (endpoint === undefined || !endpoint.isReconnectPending) {
       this.#shared.counters.resolutionChanges.increment();
-    } else if (!this.#reconnecting.includes(endpoint)) {
-      this.#reconnecting.push(endpoint);
+    } else if (!this.#reconnectingEndpoints.includes(endpoint)) {
+      this.#reconnectingEndpoints.push(endpoint);
     }
   }
 
   #checkReconnecting(): number {
     let count = 0;
-    for (let i = this.#reconnecting.length - 1; i >= 0; i--) {
-      const endpoint = this.#reconnecting[i] as SendChannelEndpoint;
+    for (let i = this.#reconnectingEndpoints.length - 1; i >= 0; i--) {
+      const endpoint = this.#reconnectingEndpoints[i] as SendChannelEndpoint;
       const outcome = endpoint.checkReconnected();
       if (outcome !== 'pending') {
-        this.#reconnecting.splice(i, 1);
+        this.#reconnectingEndpoints.splice(i, 1);
         count++;
       }
       if (outcome === 'moved') {
@@ -278,7 +278,7 @@ export class SenderCommands {
   }
 
   get isAwaitingSockets(): boolean {
-    return this.#opening.length > 0 || this.#reconnecting.length > 0;
+    return this.#openingEndpoints.length > 0 || this.#reconnectingEndpoints.length > 0;
   }
 
   #createFlowControl(spec: SenderPublicationSpec, { channel }: SendChannelEndpoint): FlowControl {

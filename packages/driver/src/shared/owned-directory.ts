@@ -14,8 +14,8 @@ export const LOCK_FILE = 'driver.lock';
 export const LOST_AND_FOUND = 'lost+found';
 
 /** Contents of the lock file. The file is empty until a driver has taken over the directory. */
-const KEPT = Buffer.from('kept\n');
-const TEMPORARY = Buffer.from('temporary\n');
+const KEPT_MARKER = Buffer.from('kept\n');
+const TEMPORARY_MARKER = Buffer.from('temporary\n');
 /** Matches the suffix of names from `randomAeronDirectory`. No later driver is started in such a directory. */
 const RANDOM_SUFFIX = /^-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 /**
@@ -69,7 +69,7 @@ export class OwnedDirectory {
     ignoringErrors(() => {
       const lock = files.open(`${path}/${LOCK_FILE}`, 'read');
       const directory = new OwnedDirectory(files, path, lock, 'active');
-      directory.#isTemporary = lock.length() === TEMPORARY.length;
+      directory.#isTemporary = lock.length() === TEMPORARY_MARKER.length;
       directory.release();
     });
   }
@@ -77,7 +77,7 @@ export class OwnedDirectory {
   /** Deletes the previous driver's files. The directory itself stays, with its permissions. */
   takeOver(isTemporary: boolean): void {
     deleteContent(this.#files, this.#path);
-    const content = isTemporary ? TEMPORARY : KEPT;
+    const content = isTemporary ? TEMPORARY_MARKER : KEPT_MARKER;
     this.#lock.write(0, content, 0, content.length);
     this.#lock.truncate(content.length);
     this.#isTemporary = isTemporary;
@@ -170,7 +170,7 @@ export function removeIfAbandoned(files: Files, path: string): void {
     // Try the lock only if the lock file's length marks the directory as temporary. A driver that is just starting has
     // an empty lock file, and must not find its lock taken by this check.
     const isOwn = files.canonical(lockPath) === lockPath && files.isOwnedByOtherUser?.(path) !== true;
-    if (!isOwn || files.length(lockPath) !== TEMPORARY.length) {
+    if (!isOwn || files.length(lockPath) !== TEMPORARY_MARKER.length) {
       return;
     }
     const lock = files.open(lockPath, 'read-write');

@@ -48,7 +48,7 @@ import {
 } from './owned-directory.ts';
 
 /** The files and directories of a driver. */
-const OWN_ENTRIES: ReadonlySet<string> = new Set([
+const DRIVER_ENTRIES: ReadonlySet<string> = new Set([
   'cnc.dat',
   'loss-report.dat',
   LOCK_FILE,
@@ -58,7 +58,7 @@ const OWN_ENTRIES: ReadonlySet<string> = new Set([
   IMAGES_DIRECTORY,
 ]);
 
-const HINT = 'delete the directory, or set aeron.dir.delete.on.start=true';
+const DELETE_HINT = 'delete the directory, or set aeron.dir.delete.on.start=true';
 
 /**
  * The advice when another driver is active. It suggests SIGTERM, because by default a driver denies the request of
@@ -78,7 +78,7 @@ function killedHint(driverTimeoutMs: number): string {
   return `the process is not running on this host. If it crashed, ${wait}, or set aeron.dir.delete.on.start=true`;
 }
 
-export interface Preparation {
+export interface PrepareOptions {
   readonly logger: ComponentLogger;
   /** Aborts waiting for another driver that is starting. */
   readonly signal?: AbortSignal | undefined;
@@ -95,7 +95,7 @@ export interface Preparation {
 export async function prepareDirectory(
   platform: DriverActivityPlatform,
   config: DriverConfig,
-  preparation: Preparation,
+  preparation: PrepareOptions,
 ): Promise<OwnedDirectory> {
   const { files } = platform;
   const path = config.aeronDirectoryName;
@@ -137,7 +137,7 @@ export async function prepareDirectory(
  * driver delete the user's files.
  */
 function checkNoForeignFiles(files: Files, directory: string): void {
-  const foreignNames = files.list(directory).filter((name) => !OWN_ENTRIES.has(name));
+  const foreignNames = files.list(directory).filter((name) => !DRIVER_ENTRIES.has(name));
   if (foreignNames.length > 0 && files.kind(cncFilePath(directory)) === 'none') {
     const text = withFields`refusing to delete a directory that is not an Aeron directory: aeron.dir=${directory} contains ${foreignNames[0]}`;
     throw new AeronError('FILE_ACCESS', text);
@@ -151,7 +151,7 @@ function checkNoForeignFiles(files: Files, directory: string): void {
 async function inspectOldDriver(
   platform: DriverActivityPlatform,
   config: DriverConfig,
-  { logger, signal }: Preparation,
+  { logger, signal }: PrepareOptions,
   previousDriver: PreviousDriver,
 ): Promise<void> {
   const log = config.dirWarnIfExists
@@ -190,7 +190,7 @@ async function mapOldCncFile(
     return await mapExistingCncFile(platform, config.aeronDirectoryName, config.driverTimeoutMs, options);
   } catch (error) {
     if (isAeronError(error, 'CNC_CORRUPT') || isAeronError(error, 'CNC_VERSION')) {
-      throw new AeronError(error.code, `${error.message}: ${HINT}`, { cause: error });
+      throw new AeronError(error.code, `${error.message}: ${DELETE_HINT}`, { cause: error });
     }
     throw error;
   }

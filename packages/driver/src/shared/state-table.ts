@@ -87,8 +87,8 @@ export function stateSlot(memory: SharedArrayBuffer, index: number): StateSlot {
 /** Allocates slots. Conductor only. */
 export class StateSlots {
   readonly #memory: SharedArrayBuffer;
-  readonly #free: number[] = [];
-  #used = 0;
+  readonly #freeSlots: number[] = [];
+  #usedSlotCount = 0;
 
   constructor(memory: SharedArrayBuffer) {
     this.#memory = memory;
@@ -99,9 +99,9 @@ export class StateSlots {
    * @throws AeronError INSUFFICIENT_CAPACITY if all slots are in use.
    */
   allocate(): number {
-    const index = this.#free.pop() ?? this.#used++;
+    const index = this.#freeSlots.pop() ?? this.#usedSlotCount++;
     if (index >= STATE_SLOT_COUNT) {
-      this.#used = STATE_SLOT_COUNT;
+      this.#usedSlotCount = STATE_SLOT_COUNT;
       throw new AeronError('INSUFFICIENT_CAPACITY', withFields`all state slots are in use: count=${STATE_SLOT_COUNT}`);
     }
     const { buffer, offset } = stateSlot(this.#memory, index);
@@ -111,6 +111,6 @@ export class StateSlots {
 
   /** Frees a slot. Call this method after both agents have released the slot. */
   free(index: number): void {
-    this.#free.push(index);
+    this.#freeSlots.push(index);
   }
 }

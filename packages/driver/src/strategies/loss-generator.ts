@@ -69,7 +69,7 @@ export class RandomLossGenerator implements LossGenerator {
  */
 export class FixedLossGenerator implements LossGenerator {
   readonly #header = new DataHeaderFlyweight();
-  readonly #dropped = new DroppedOffsets();
+  readonly #droppedOffsets = new DroppedOffsets();
   readonly #termId: number;
   readonly #startOffset: number;
   readonly #endOffset: number;
@@ -94,7 +94,7 @@ export class FixedLossGenerator implements LossGenerator {
     if (endOffset <= this.#startOffset || termOffset >= this.#endOffset) {
       return false;
     }
-    return this.#dropped.isFirstSent(header.streamId, header.sessionId, termOffset, endOffset);
+    return this.#droppedOffsets.isFirstSent(header.streamId, header.sessionId, termOffset, endOffset);
   }
 }
 
@@ -106,7 +106,7 @@ export class FixedLossGenerator implements LossGenerator {
  */
 export class MultiGapLossGenerator implements LossGenerator {
   readonly #header = new DataHeaderFlyweight();
-  readonly #dropped = new DroppedOffsets();
+  readonly #droppedOffsets = new DroppedOffsets();
   readonly #termId: number;
   readonly #gapRadix: number;
   readonly #gapLength: number;
@@ -144,7 +144,7 @@ export class MultiGapLossGenerator implements LossGenerator {
     if (termOffset > this.#lastGapLimit || !this.#overlapsGap(termOffset, endOffset)) {
       return false;
     }
-    return this.#dropped.isFirstSent(header.streamId, header.sessionId, termOffset, endOffset);
+    return this.#droppedOffsets.isFirstSent(header.streamId, header.sessionId, termOffset, endOffset);
   }
 
   #overlapsGap(termOffset: number, endOffset: number): boolean {

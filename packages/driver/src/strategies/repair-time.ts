@@ -32,10 +32,10 @@ const DEVIATIONS = 4;
  * Indexes into the `#times` array. If these changing numbers were object fields, each write would allocate a heap
  * number.
  */
-const ESTIMATE = 0;
-const MEAN = 1;
-const DEVIATION = 2;
-const MAXIMUM = 3;
+const ESTIMATE_INDEX = 0;
+const MEAN_INDEX = 1;
+const DEVIATION_INDEX = 2;
+const MAXIMUM_INDEX = 3;
 
 export class RepairTime {
   readonly #minNs: number;
@@ -46,13 +46,13 @@ export class RepairTime {
   /** @param minNs lower bound of the estimate. */
   constructor(minNs: number) {
     this.#minNs = minNs;
-    this.#times[MEAN] = UNMEASURED_REPAIR_NS;
-    this.#times[ESTIMATE] = Math.max(minNs, UNMEASURED_REPAIR_NS);
+    this.#times[MEAN_INDEX] = UNMEASURED_REPAIR_NS;
+    this.#times[ESTIMATE_INDEX] = Math.max(minNs, UNMEASURED_REPAIR_NS);
   }
 
   /** Time within which nearly all repairs arrive. */
   get estimateNs(): number {
-    return this.#times[ESTIMATE] as number;
+    return this.#times[ESTIMATE_INDEX] as number;
   }
 
   /**
@@ -60,7 +60,7 @@ export class RepairTime {
    * flight, and is not a retransmission.
    */
   get shortestNs(): number {
-    return (this.#times[MEAN] as number) / 4;
+    return (this.#times[MEAN_INDEX] as number) / 4;
   }
 
   /**
@@ -82,8 +82,8 @@ export class RepairTime {
   /** Called when a gap is repaired after exactly one NAK. @param elapsedNs time since that NAK. */
   onRepair(elapsedNs: number): void {
     const times = this.#times;
-    const meanNs = times[MEAN] as number;
-    const deviationNs = times[DEVIATION] as number;
+    const meanNs = times[MEAN_INDEX] as number;
+    const deviationNs = times[DEVIATION_INDEX] as number;
     if (elapsedNs < meanNs / 8 && this.#earlyCount === FIRST_REPAIRS) {
       this.onReordered();
     } else if (this.#reorderingCountdown > 0) {
@@ -91,14 +91,14 @@ export class RepairTime {
     }
     if (elapsedNs >= meanNs / 2) {
       this.#earlyCount = FIRST_REPAIRS;
-      times[MEAN] = meanNs + (elapsedNs - meanNs) * MEAN_GAIN;
-      times[DEVIATION] = deviationNs + (Math.abs(elapsedNs - meanNs) - deviationNs) * DEVIATION_GAIN;
+      times[MEAN_INDEX] = meanNs + (elapsedNs - meanNs) * MEAN_GAIN;
+      times[DEVIATION_INDEX] = deviationNs + (Math.abs(elapsedNs - meanNs) - deviationNs) * DEVIATION_GAIN;
     } else if (this.#earlyCount < FIRST_REPAIRS) {
       this.#onFirstRepair(elapsedNs);
     } else {
-      times[MEAN] = meanNs + (elapsedNs - meanNs) * EARLY_GAIN;
+      times[MEAN_INDEX] = meanNs + (elapsedNs - meanNs) * EARLY_GAIN;
     }
-    this.#setEstimate((times[MEAN] as number) + DEVIATIONS * (times[DEVIATION] as number));
+    this.#setEstimate((times[MEAN_INDEX] as number) + DEVIATIONS * (times[DEVIATION_INDEX] as number));
   }
 
   /**
@@ -119,15 +119,15 @@ export class RepairTime {
    */
   #onFirstRepair(elapsedNs: number): void {
     const times = this.#times;
-    times[MAXIMUM] = Math.max(times[MAXIMUM] as number, elapsedNs);
+    times[MAXIMUM_INDEX] = Math.max(times[MAXIMUM_INDEX] as number, elapsedNs);
     this.#earlyCount++;
     if (this.#earlyCount === FIRST_REPAIRS) {
-      times[MEAN] = times[MAXIMUM];
-      times[DEVIATION] = times[MAXIMUM] / 2;
+      times[MEAN_INDEX] = times[MAXIMUM_INDEX];
+      times[DEVIATION_INDEX] = times[MAXIMUM_INDEX] / 2;
     }
   }
 
   #setEstimate(repairNs: number): void {
-    this.#times[ESTIMATE] = Math.max(this.#minNs, Math.min(repairNs, MAX_REPAIR_NS));
+    this.#times[ESTIMATE_INDEX] = Math.max(this.#minNs, Math.min(repairNs, MAX_REPAIR_NS));
   }
 }

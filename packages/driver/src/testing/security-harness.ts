@@ -135,7 +135,7 @@ export class SecureEndpoint {
       content.length
     ];
     if (offset !== undefined) {
-      putMac(crypto, (keyring.own as OwnKey).peer.macKey, content, offset);
+      putMac(crypto, (keyring.ownKey as OwnKey).peer.macKey, content, offset);
     }
     return content;
   }
@@ -143,9 +143,9 @@ export class SecureEndpoint {
   /** An authentic initiation with a random payload. */
   initiationWith(receiver: SecureEndpoint, random: SeededRandom): Uint8Array {
     const { crypto, keyring } = this.security.socketDependencies;
-    const { publicKey } = (receiver.security.socketDependencies.keyring.own as OwnKey).peer;
+    const { publicKey } = (receiver.security.socketDependencies.keyring.ownKey as OwnKey).peer;
     const start = header(Kind.INITIATION, random.nextInt32());
-    const { pair, cluster } = keyring.own as OwnKey;
+    const { pair, cluster } = keyring.ownKey as OwnKey;
     const noise = initiate(crypto, pair, publicKey, prologueOf(start, cluster), crypto.randomBytes(32));
     return receiver.withMac(concatBytes(start, noise?.message ?? start, new Uint8Array(32)));
   }

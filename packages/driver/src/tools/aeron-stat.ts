@@ -45,7 +45,7 @@ export async function* aeronStat(context: ToolContext, options: StatOptions): As
   try {
     warnIfDriverStopped(context, reader.snapshot());
     do {
-      const snapshot = filtered(reader.snapshot(), options.filter);
+      const snapshot = filterSnapshot(reader.snapshot(), options.filter);
       yield context.json ? jsonLine(statDocument(snapshot)) : joinLines(statLines(snapshot));
       if (options.watch) {
         await sleep(context.platform, options.updateIntervalMs, context.signal);
@@ -57,7 +57,7 @@ export async function* aeronStat(context: ToolContext, options: StatOptions): As
 }
 
 /** The snapshot with only the counters that match the filter. */
-export function filtered(snapshot: DriverSnapshot, filter: CounterFilter): DriverSnapshot {
+export function filterSnapshot(snapshot: DriverSnapshot, filter: CounterFilter): DriverSnapshot {
   return { ...snapshot, counters: snapshot.counters.filter((row) => passesFilter(filter, row)) };
 }
 

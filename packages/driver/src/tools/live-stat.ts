@@ -5,7 +5,7 @@
 
 import { SystemCounterId } from '@aeron/codecs/internal';
 import type { CopiedCounter } from '../observe/counter-table.ts';
-import { filtered, type StatOptions } from './aeron-stat.ts';
+import { filterSnapshot, type StatOptions } from './aeron-stat.ts';
 import { isErroredChannel } from './counter-info.ts';
 import { sleep } from './driver-files.ts';
 import { type DriverSnapshot, DriverSnapshotReader, isDriverGone } from './driver-snapshot.ts';
@@ -69,7 +69,7 @@ class LiveScreen {
 
   refresh(): void {
     this.#previous = this.#snapshot;
-    this.#snapshot = filtered(this.#view.snapshot(), this.#options.filter);
+    this.#snapshot = filterSnapshot(this.#view.snapshot(), this.#options.filter);
     this.scroll(undefined);
   }
 

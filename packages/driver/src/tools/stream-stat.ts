@@ -60,7 +60,7 @@ function streamPositions(counters: readonly CopiedCounter[]): StreamPositions[] 
   return groupByStream(counters, STREAM_TYPE_IDS).map(({ sessionId, streamId, channel, counters: rows }) => ({
     sessionId,
     streamId,
-    channel: rows.map(channelOfLabel).reduce(longer, channel),
+    channel: rows.map(channelOfLabel).reduce(longerString, channel),
     positions: rows.map((row) => ({
       name: nameOfLabel(row.label),
       registrationId: row.stream.registrationId,
@@ -87,6 +87,6 @@ function channelOfLabel({ typeId, label }: StreamCounter): string {
   return end > start ? label.slice(start, end) : label.slice(start);
 }
 
-function longer(a: string, b: string): string {
+function longerString(a: string, b: string): string {
   return b.length > a.length ? b : a;
 }

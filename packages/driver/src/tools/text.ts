@@ -57,11 +57,11 @@ export function jsonLine(value: unknown): string {
   return `${jsonText(value)}\n`;
 }
 
-const GROUPING = new Intl.NumberFormat('en-US');
+const THOUSANDS_FORMAT = new Intl.NumberFormat('en-US');
 
 /** Formats a number with thousands separators. */
 export function groupDigits(value: bigint | number): string {
-  return GROUPING.format(value);
+  return THOUSANDS_FORMAT.format(value);
 }
 
 /** The number of decimal digits of a non-negative integer. */

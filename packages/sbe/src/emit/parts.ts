@@ -58,8 +58,8 @@ export function lengthArgument(data: Data, { isLittleEndian }: Schema): string {
   if (data.lengthEncoding === 'u8') {
     return ", 'u8'";
   }
-  const isUsual = data.lengthEncoding === 'u32' && isLittleEndian;
-  return isUsual ? '' : `, '${data.lengthEncoding}${isLittleEndian ? '' : 'be'}'`;
+  const isDefaultEncoding = data.lengthEncoding === 'u32' && isLittleEndian;
+  return isDefaultEncoding ? '' : `, '${data.lengthEncoding}${isLittleEndian ? '' : 'be'}'`;
 }
 
 /**

@@ -157,14 +157,14 @@ class FileReader {
   readonly #file: SchemaFile;
   readonly #readInclude: ReadInclude;
   /** The paths of this file and of the files that include it, to detect include cycles. */
-  readonly #including: readonly string[];
+  readonly #includeChain: readonly string[];
   #position = 0;
   #line = 1;
 
   constructor(file: SchemaFile, readInclude: ReadInclude, including: readonly string[]) {
     this.#file = file;
     this.#readInclude = readInclude;
-    this.#including = including;
+    this.#includeChain = including;
   }
 
   read(node: XmlElement): Element {
@@ -195,9 +195,9 @@ class FileReader {
     } catch (error) {
       throw element.error(`cannot include ${href}`, error instanceof Error ? error.message : String(error));
     }
-    if (this.#including.includes(included.path)) {
+    if (this.#includeChain.includes(included.path)) {
       throw element.error(`includes ${href}, which includes this file`, 'Remove one of the two.');
     }
-    return readElements(included, this.#readInclude, this.#including);
+    return readElements(included, this.#readInclude, this.#includeChain);
   }
 }

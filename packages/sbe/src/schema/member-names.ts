@@ -31,7 +31,7 @@ const RESERVED_MEMBERS = [
 
 /** Gives each field a name that is unique in its class. */
 export class MemberNames {
-  readonly #taken = new Set(RESERVED_MEMBERS);
+  readonly #takenNames = new Set(RESERVED_MEMBERS);
   readonly #fields = new Set<string>();
 
   /**
@@ -47,11 +47,11 @@ export class MemberNames {
     }
     this.#fields.add(element.name);
     let name = identifier.charAt(0).toLowerCase() + identifier.slice(1);
-    while (['', ...suffixes].some((suffix) => this.#taken.has(name + suffix))) {
+    while (['', ...suffixes].some((suffix) => this.#takenNames.has(name + suffix))) {
       name += '_';
     }
     for (const suffix of ['', ...suffixes]) {
-      this.#taken.add(name + suffix);
+      this.#takenNames.add(name + suffix);
     }
     return name;
   }

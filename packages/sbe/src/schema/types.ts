@@ -43,10 +43,10 @@ export class Types {
   readonly #int64: Int64Type;
   readonly #elements: readonly Element[];
   readonly #byName = new Map<string, Element>();
-  readonly #named = new Map<Element, Named>();
-  readonly #resolved = new Map<Element, ResolvedType>();
+  readonly #namedTypes = new Map<Element, Named>();
+  readonly #resolvedTypes = new Map<Element, ResolvedType>();
   /** Types that are being resolved, to find composites that contain themselves. */
-  readonly #resolving: Element[] = [];
+  readonly #resolutionStack: Element[] = [];
 
   constructor(schema: Schema, elements: readonly Element[], int64: Int64Type, warn: Warn) {
     this.schema = schema;
@@ -79,8 +79,8 @@ export class Types {
   /** The name of a type or message in the code. `owner` is the composite that defines the type. */
   nameOf(element: Element, owner = ''): Named {
     const kind = element.tag === 'enum' || element.tag === 'set' ? 'values' : 'flyweight';
-    const named = this.#named.get(element) ?? this.names.definition(kind, element.identifier, owner);
-    this.#named.set(element, named);
+    const named = this.#namedTypes.get(element) ?? this.names.definition(kind, element.identifier, owner);
+    this.#namedTypes.set(element, named);
     return named;
   }
 
@@ -160,17 +160,17 @@ export class Types {
 
   /** The type that an element defines. */
   resolve(element: Element, owner = ''): ResolvedType {
-    if (this.#resolving.includes(element)) {
-      const path = [...this.#resolving, element].map(({ name }) => name).join(' → ');
+    if (this.#resolutionStack.includes(element)) {
+      const path = [...this.#resolutionStack, element].map(({ name }) => name).join(' → ');
       throw element.error(`makes a composite contain itself: ${path}`, 'Remove the reference.');
     }
-    this.#resolving.push(element);
-    const resolved = this.#resolved.get(element) ?? {
+    this.#resolutionStack.push(element);
+    const resolved = this.#resolvedTypes.get(element) ?? {
       isOptional: element.get('presence') === 'optional',
       ...this.#define(element, owner),
     };
-    this.#resolving.pop();
-    this.#resolved.set(element, resolved);
+    this.#resolutionStack.pop();
+    this.#resolvedTypes.set(element, resolved);
     return resolved;
   }
 
@@ -334,14 +334,14 @@ function newerValues(children: readonly Element[], sourceOf: (child: Element) =>
 // Names of the generated types and files. All files are exported together, so each name must be unique.
 
 /** Identifiers that the generated code already uses, so the types of a schema can't have them. */
-const RESERVED =
+const RESERVED_NAMES =
   `Array AtomicBuffer BLOCK_LENGTH EMPTY_TAIL Generator Infinity LAYOUT NaN NO_BUFFER Number Object RangeError Readonly
   MESSAGE_TYPE Record SbeEncodeOptions SbeFlyweight SbeInput SbeMessageType
   SbeJson SbeJsonReader SbeJsonValue SbeLayout SbeSchema SCHEMA_ID SCHEMA_VERSION String Symbol
   TEMPLATE_ID Uint8Array WeakMap WeakSet _`.split(/\s+/);
 
 /** For each kind of definition, the identifiers that the generated code declares for a name. */
-const DECLARED = {
+const DECLARED_NAMES = {
   values: (name: string) => [name],
   flyweight: (name: string) => [`${name}Flyweight`, `${name}Fields`],
   group: (name: string) => [name, `${name}Fields`, `${upperSnake(name)}_EMPTY_TAIL`],
@@ -353,7 +353,7 @@ class TypeNames {
   readonly #modules: Set<string>;
 
   constructor(schemaName: string) {
-    this.#identifiers = new Set([...RESERVED, `${upperSnake(schemaName)}_SCHEMA`]);
+    this.#identifiers = new Set([...RESERVED_NAMES, `${upperSnake(schemaName)}_SCHEMA`]);
     this.#modules = new Set(['index', kebab(`${schemaName}Schema`)]);
   }
 
@@ -361,20 +361,20 @@ class TypeNames {
    * Reserves and returns `wanted` with a capital first letter. If that name is taken, `prefix` is put in front. If the
    * result is taken too, `_` is appended.
    */
-  identifier(kind: keyof typeof DECLARED, wanted: string, prefix = ''): string {
-    const isTaken = (name: string): boolean => DECLARED[kind](name).some((one) => this.#identifiers.has(one));
+  identifier(kind: keyof typeof DECLARED_NAMES, wanted: string, prefix = ''): string {
+    const isTaken = (name: string): boolean => DECLARED_NAMES[kind](name).some((one) => this.#identifiers.has(one));
     let name = (isTaken(capitalized(wanted)) ? prefix : '') + capitalized(wanted);
     while (isTaken(name)) {
       name += '_';
     }
-    for (const declared of DECLARED[kind](name)) {
+    for (const declared of DECLARED_NAMES[kind](name)) {
       this.#identifiers.add(declared);
     }
     return name;
   }
 
   /** Like {@link identifier}, but also assigns a unique file name. */
-  definition(kind: keyof typeof DECLARED, wanted: string, prefix = ''): Named {
+  definition(kind: keyof typeof DECLARED_NAMES, wanted: string, prefix = ''): Named {
     const name = this.identifier(kind, wanted, prefix);
     let module = kebab(name);
     while (this.#modules.has(module)) {

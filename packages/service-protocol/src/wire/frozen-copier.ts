@@ -27,7 +27,7 @@ const internedStrings = Array<string>(16_384).fill('');
 const MAX_INTERNED_LENGTH = 64;
 
 /** V8's memory overhead per value, in bytes. `heap.slow.test.ts` compares the estimates with the real heap. */
-const HEAP = {
+const HEAP_OVERHEAD = {
   text: 24,
   number: 16,
   array: 48,
@@ -78,7 +78,7 @@ function detachString(text: string): string {
  * - `result`: the copy has a hash. It is encoded or dropped before other code runs, so it shares the original's bytes.
  * - `request`: like `result`, but without a hash.
  */
-type Purpose = 'state' | 'handler' | 'result' | 'request';
+type CopyPurpose = 'state' | 'handler' | 'result' | 'request';
 
 /** Updates a CRC-32. It is injected because browsers have none, and only members compute hashes. */
 type ContinueCrc32 = (checksum: number, data: Uint8Array | string) => number;
@@ -94,7 +94,7 @@ export class FrozenCopier {
   /** Whether the value contains bytes or dates, which cannot be frozen. If so, user code must get a fresh copy. */
   isMutable = false;
   #maxLength = 0;
-  #what = '';
+  #valueDescription = '';
   readonly #isStored: boolean;
   /** Undefined if the purpose needs no hash. */
   readonly #continueCrc32: ContinueCrc32 | undefined;
@@ -102,7 +102,7 @@ export class FrozenCopier {
 
   constructor(purpose: 'handler' | 'request');
   constructor(purpose: 'state' | 'result', continueCrc32: ContinueCrc32);
-  constructor(purpose: Purpose, continueCrc32?: ContinueCrc32) {
+  constructor(purpose: CopyPurpose, continueCrc32?: ContinueCrc32) {
     this.#isStored = purpose === 'state';
     this.#continueCrc32 = continueCrc32;
     this.#isTransient = purpose === 'result' || purpose === 'request';
@@ -120,7 +120,7 @@ export class FrozenCopier {
     this.hash = 0;
     this.isMutable = false;
     this.#maxLength = maxLength;
-    this.#what = what;
+    this.#valueDescription = what;
     return value === undefined ? value : (this.#value(value, 0) as Value);
   }
 
@@ -164,7 +164,7 @@ export class FrozenCopier {
     }
     if (Array.isArray(value)) {
       const copy: unknown[] = [];
-      this.heapBytes += HEAP.array + HEAP.item * value.length;
+      this.heapBytes += HEAP_OVERHEAD.array + HEAP_OVERHEAD.item * value.length;
       this.hash = mixHashWord(this.hash + TAGS.array, value.length);
       for (let i = 0; i < value.length; i++) {
         copy.push(this.#value(value[i], depth));
@@ -175,7 +175,7 @@ export class FrozenCopier {
     if (value instanceof Uint8Array) {
       this.#count(value.length);
       this.isMutable = true;
-      this.heapBytes += HEAP.bytes + value.length;
+      this.heapBytes += HEAP_OVERHEAD.bytes + value.length;
       if (this.#continueCrc32 !== undefined) {
         const hashOfBytes = value.length > MAX_LOOP_LENGTH ? this.#continueCrc32(0, value) : fnv1a(0, value);
         this.hash = mixHashWord(mixHashWord(this.hash + TAGS.bytes, value.length), hashOfBytes);
@@ -200,7 +200,7 @@ export class FrozenCopier {
     }
     this.#count(HEADER_LENGTH);
     this.isMutable = true;
-    this.heapBytes += HEAP.date;
+    this.heapBytes += HEAP_OVERHEAD.date;
     this.hash = mixHashWord(this.hash, TAGS.date);
     return new Date(this.#number(timeMs));
   }
@@ -219,7 +219,7 @@ export class FrozenCopier {
         this.hash = 0;
         this.#count(HEADER_LENGTH);
         this.#text(key);
-        this.heapBytes += HEAP.property - HEAP.text;
+        this.heapBytes += HEAP_OVERHEAD.property - HEAP_OVERHEAD.text;
         const first = key.charCodeAt(0);
         if (first <= DIGIT_9) {
           indexCapacity = indexCapacityAfter(indexCapacity, key);
@@ -229,7 +229,7 @@ export class FrozenCopier {
       }
     }
     this.hash = mixHashWord(outerHash + TAGS.record, sum);
-    this.heapBytes += HEAP.record + HEAP.item * indexCapacity;
+    this.heapBytes += HEAP_OVERHEAD.record + HEAP_OVERHEAD.item * indexCapacity;
     return this.#freezeIfNeeded(copy, depth);
   }
 
@@ -242,7 +242,7 @@ export class FrozenCopier {
       this.hash = mixHashWord(this.hash + TAGS.integer, value);
       return value | 0;
     }
-    this.heapBytes += HEAP.number;
+    this.heapBytes += HEAP_OVERHEAD.number;
     const canonical = Number.isNaN(value) ? Number.NaN : value; // NaN bits differ between CPUs
     float.setFloat64(0, canonical);
     this.hash = mixHashWord(mixHashWord(this.hash + TAGS.float, float.getInt32(0)), float.getInt32(4));
@@ -264,7 +264,7 @@ export class FrozenCopier {
       }
     }
     this.hash = hash;
-    this.heapBytes += HEAP.text + (bits > 0xff ? 2 : 1) * text.length;
+    this.heapBytes += HEAP_OVERHEAD.text + (bits > 0xff ? 2 : 1) * text.length;
     if (bits > 0x7f) {
       this.#count(2 * text.length);
     }
@@ -294,6 +294,6 @@ export class FrozenCopier {
   }
 
   #rejection(problem: MessageText): AeronError {
-    return new AeronError('INVALID_ARGUMENT', withFields`invalid ${this.#what}: ${problem}`);
+    return new AeronError('INVALID_ARGUMENT', withFields`invalid ${this.#valueDescription}: ${problem}`);
   }
 }

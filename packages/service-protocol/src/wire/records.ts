@@ -24,7 +24,7 @@ export const RESERVED_HEADER_PREFIX = 'aeron-';
 export const NO_KEY = 0;
 export const NO_HEADERS: MessageHeaders = Object.freeze({});
 
-const PACKED = 2 ** 31;
+const PACKED_FLAG = 2 ** 31;
 /** These flags are bits in the highest byte of a record's first field. */
 const HAS_DELAY = 0x40;
 const HAS_TIME = 0x20;
@@ -83,7 +83,7 @@ function writeRecord(target: Bytes, start: number, parts: RecordFields): number 
     position += FIELD_HEADER_LENGTH + nameLength + textLength;
   }
   const waitField = wait === undefined ? 0 : WAIT_LENGTH + (delayMs === undefined ? HAS_TIME : HAS_DELAY) * 2 ** 24;
-  target.writeUInt32LE(value.length + waitField + (isPacked ? PACKED : 0), start);
+  target.writeUInt32LE(value.length + waitField + (isPacked ? PACKED_FLAG : 0), start);
   target.writeUInt16LE(position - headersStart, start + 4);
   target[start + 6] = keyLength;
   target[start + 7] = idLength;
@@ -228,7 +228,7 @@ export function withReservedHeaders(record: Bytes, headers: MessageHeaders): Byt
   });
   const { value, isPacked } = decodeRecord(record, 0);
   const copy = BYTES.concat([...parts, headerRecord.subarray(PREFIX_LENGTH), value]);
-  copy.writeUInt32LE(value.length + (isPacked ? PACKED : 0), 0);
+  copy.writeUInt32LE(value.length + (isPacked ? PACKED_FLAG : 0), 0);
   copy.writeUInt16LE(copy.length - value.length - headersStartOf(record, 0), 4);
   return copy;
 }

@@ -3,7 +3,7 @@
  * Optional OpenTelemetry integration. All 1.x versions of its API share their providers through one global, so this
  * package needs no dependency on it.
  */
-const API = Symbol.for('opentelemetry.js.api.1');
+const OTEL_API_SYMBOL = Symbol.for('opentelemetry.js.api.1');
 const SUPPRESS_TRACING = Symbol.for('OpenTelemetry SDK Context Key SUPPRESS_TRACING');
 const TRACEPARENT = /^[\da-f]{2}-[\da-f]{32}-[\da-f]{16}-[\da-f]{2}$/;
 
@@ -32,7 +32,7 @@ const CARRIER_ACCESSORS = {
 /** The values of OpenTelemetry's `SpanKind` and `SpanStatusCode`. */
 export const SPAN = { server: 1, consumer: 4, error: 2 } as const;
 
-const providers = (): Providers | undefined => (globalThis as { [API]?: Providers })[API];
+const providers = (): Providers | undefined => (globalThis as { [OTEL_API_SYMBOL]?: Providers })[OTEL_API_SYMBOL];
 
 export const isTraceparent = (field: unknown): boolean => typeof field === 'string' && TRACEPARENT.test(field);
 

@@ -73,7 +73,7 @@ class GatewayTransport implements CallTransport {
   readonly #outages: OutageReport | undefined;
   readonly #sessionListeners: (() => void)[] = [];
   /** Settles the promise of `open`. Undefined once a gateway has reached the leader for the first time. */
-  #opening: { resolve(): void; reject(reason: unknown): void } | undefined;
+  #pendingOpen: { resolve(): void; reject(reason: unknown): void } | undefined;
   #lastReady: Ready | undefined;
   #isInRound = false;
   #hasSession = false;
@@ -121,7 +121,7 @@ class GatewayTransport implements CallTransport {
 
   async open({ timeoutMs, signal }: TransportConfig): Promise<void> {
     const opened = new Promise<void>((resolve, reject) => {
-      this.#opening = { resolve, reject };
+      this.#pendingOpen = { resolve, reject };
     });
     const onTimeout = (): void => {
       const cause = this.#unavailableReason;
@@ -131,14 +131,14 @@ class GatewayTransport implements CallTransport {
       }
       const reason = [...reasons.values()].join('; ');
       const text = withFields`timed out connecting through a gateway: timeoutMs=${timeoutMs}; ${reason}`;
-      this.#opening?.reject(
+      this.#pendingOpen?.reject(
         this.#isTokenRejected
           ? new CallError('UNAUTHENTICATED', reason, { outcome: 'not-applied' })
           : new AeronError('TIMEOUT', text, { cause }),
       );
     };
     const cancel = Number.isFinite(timeoutMs) ? this.host.after(timeoutMs, onTimeout) : undefined;
-    const removeListener = onAbort(signal, () => this.#opening?.reject(signal?.reason));
+    const removeListener = onAbort(signal, () => this.#pendingOpen?.reject(signal?.reason));
     this.#link.connect();
     this.#setTimer();
     await opened.finally(cancel).finally(removeListener);
@@ -201,7 +201,7 @@ class GatewayTransport implements CallTransport {
 
   #setTimer(): void {
     if (this.#closeReason === undefined && !this.#isCatchingUp) {
-      const isAwaited = this.#requests.size > 0 || this.#opening !== undefined;
+      const isAwaited = this.#requests.size > 0 || this.#pendingOpen !== undefined;
       this.#timer.fireBy(Math.min(this.#nextTickMs * NS_PER_MS, this.#requests.nextDeadlineNs), isAwaited);
     }
   }
@@ -238,8 +238,8 @@ class GatewayTransport implements CallTransport {
     this.#isInRound = true;
     this.#hasSession = true;
     this.#unavailableReason = undefined;
-    this.#opening?.resolve();
-    this.#opening = undefined;
+    this.#pendingOpen?.resolve();
+    this.#pendingOpen = undefined;
     this.#requests.send();
     this.#setTimer();
     // The user's callbacks run last, because they may call or close the client.
@@ -276,7 +276,7 @@ class GatewayTransport implements CallTransport {
     this.#endSession(cause, code === 'SESSION_LOST' || code === 'INVALID_MESSAGE');
     this.#onUnreachable(cause, code);
     if (code === 'FORBIDDEN') {
-      this.#opening?.reject(new CallError(code, cause.message, { outcome: 'not-applied' }));
+      this.#pendingOpen?.reject(new CallError(code, cause.message, { outcome: 'not-applied' }));
     }
   }
 
@@ -284,14 +284,14 @@ class GatewayTransport implements CallTransport {
     const reason = new AeronError('AUTHENTICATION_REJECTED', problem);
     this.#end(reason);
     this.#onLost(reason, undefined);
-    this.#opening?.reject(new CallError('UNAUTHENTICATED', problem, { outcome: 'not-applied' }));
+    this.#pendingOpen?.reject(new CallError('UNAUTHENTICATED', problem, { outcome: 'not-applied' }));
     this.#outages?.reportNow();
   }
 
   #onUnreachable(cause: Error, code?: string): void {
     this.#isTokenRejected = code === 'UNAUTHENTICATED';
     this.#unavailableReason = cause;
-    if (this.#opening === undefined) {
+    if (this.#pendingOpen === undefined) {
       const lastContactAgeMs = code === 'TIMEOUT' ? this.host.nowMs() - this.#link.lastReceivedMs : 0;
       this.#outages?.onLost(cause, Math.max(lastContactAgeMs, this.#requests.stalledMs));
     } else {

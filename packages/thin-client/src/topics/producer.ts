@@ -62,7 +62,7 @@ export class Producer {
   /** The batches that have not been sent, oldest first. */
   #queue: Batch[] = [];
   /** The batches that the service rejected, which must be resent under a new client id. */
-  #rejected: Batch[] = [];
+  #rejectedBatches: Batch[] = [];
   #sentCount = 0;
   /**
    * The registration under which all pending batches were sent. They must share one client id. Otherwise the service
@@ -156,11 +156,12 @@ export class Producer {
   };
 
   #sendMore(): void {
-    if (this.#isWaiting || (this.#rejected.length > 0 && this.#sentCount > 0)) {
+    if (this.#isWaiting || (this.#rejectedBatches.length > 0 && this.#sentCount > 0)) {
       return;
     }
     if (this.#sentCount === 0) {
-      this.#queue = this.#rejected.length === 0 ? this.#queue : [...this.#rejected.splice(0), ...this.#queue];
+      this.#queue =
+        this.#rejectedBatches.length === 0 ? this.#queue : [...this.#rejectedBatches.splice(0), ...this.#queue];
       this.#registration = this.#link.calls.registration;
     }
     if (this.#queue.length === 0 && this.#sentCount === 0) {
@@ -217,7 +218,7 @@ export class Producer {
 
   #onError(batch: Batch, error: CallError): void {
     if (hasCode(error, 'CLIENT_EXPIRED') && error.outcome === 'not-applied' && batch.attemptCount < MAX_REGISTRATIONS) {
-      this.#rejected.push(batch);
+      this.#rejectedBatches.push(batch);
       return;
     }
     for (const { reject } of batch.entries) {

@@ -277,10 +277,10 @@ class ConsumerOwnership {
   #storedOffset: number;
   /** The send time of the last successful commit. */
   #confirmedMs: number;
-  #committing: Promise<void> | undefined;
+  #commitPromise: Promise<void> | undefined;
   #cancelTimer: (() => void) | undefined;
   #failure: unknown;
-  #ending: Promise<void> | undefined;
+  #finalCommit: Promise<void> | undefined;
   readonly #source: Source;
   readonly #consumer: string;
   readonly #checkIncarnation: () => void;
@@ -319,7 +319,7 @@ class ConsumerOwnership {
 
   onDone(offset: number): void {
     this.#offset = offset;
-    if (this.#cancelTimer === undefined && offset !== this.#storedOffset && this.#ending === undefined) {
+    if (this.#cancelTimer === undefined && offset !== this.#storedOffset && this.#finalCommit === undefined) {
       this.#cancelTimer = this.#source.link.after(COMMIT_INTERVAL_MS, () => this.#commitInBackground());
     }
   }
@@ -334,7 +334,7 @@ class ConsumerOwnership {
     if (this.#failure !== undefined) {
       throw this.#failure;
     }
-    if (this.#ending !== undefined) {
+    if (this.#finalCommit !== undefined) {
       // A closing instance sends no more commits, so it cannot confirm ownership. Throw, or `confirm` would loop
       // forever.
       throw new CallError('CLOSED', 'the instance released its consumer', { outcome: 'not-applied' });
@@ -352,7 +352,7 @@ class ConsumerOwnership {
     this.#cancelTimer?.();
     this.#source.link.handlers.delete(this.#untilHandled);
     this.#source.link.beforeClose.delete(this.end);
-    this.#ending ??= this.#commit(true).catch((error) => {
+    this.#finalCommit ??= this.#commit(true).catch((error) => {
       // Ignore these errors: either this instance already lost the consumer, or the consumer is released when the
       // session ends.
       if (
@@ -363,7 +363,7 @@ class ConsumerOwnership {
         this.#source.link.report(error);
       }
     });
-    return this.#ending;
+    return this.#finalCommit;
   };
 
   #commitInBackground(): void {
@@ -382,14 +382,14 @@ class ConsumerOwnership {
   #commit(isLast: boolean): Promise<void> {
     const { link, topic } = this.#source;
     const send = async (): Promise<void> => {
-      if (this.#ending !== undefined && !isLast) {
+      if (this.#finalCommit !== undefined && !isLast) {
         return;
       }
       this.#checkIncarnation();
       const offset = this.#offset;
       const sentMs = link.nowMs();
       const input = { topic, consumer: this.#consumer, epoch: this.epoch, offset };
-      const shouldRetry = (): boolean => this.#ending === undefined;
+      const shouldRetry = (): boolean => this.#finalCommit === undefined;
       try {
         this.lateOffset = await link.sendResult(
           'aeron.commit',
@@ -405,8 +405,8 @@ class ConsumerOwnership {
       this.#storedOffset = offset;
       this.#confirmedMs = sentMs;
     };
-    this.#committing = (this.#committing ?? Promise.resolve()).then(send, send);
-    return this.#committing;
+    this.#commitPromise = (this.#commitPromise ?? Promise.resolve()).then(send, send);
+    return this.#commitPromise;
   }
 }
 

@@ -74,14 +74,14 @@ export class WorkerLink {
   readonly #consumerRef: { readonly topic: string; readonly consumer: string };
   readonly #instance: number;
   readonly #checkIncarnation: () => void;
-  readonly #stopping = new AbortController();
-  readonly #done: IdList = [];
-  readonly #released: IdList = [];
-  readonly #failed: FailedMessage[] = [];
-  readonly #extended: Extension[] = [];
+  readonly #stopController = new AbortController();
+  readonly #doneIds: IdList = [];
+  readonly #releasedIds: IdList = [];
+  readonly #failedMessages: FailedMessage[] = [];
+  readonly #extensions: Extension[] = [];
   /** Whether the worker has joined and not yet closed, so that it can send commands. */
   #isOpen = false;
-  #received = 0;
+  #lastReceivedLease = 0;
   #reader: number | undefined;
   /** The maximum lease size to request. It is lowered when a lease does not fit into the leader's response. */
   #maxBytes = NO_TIMEOUT;
@@ -98,7 +98,10 @@ export class WorkerLink {
   }
 
   get hasReport(): boolean {
-    return this.#isOpen && this.#done.length + this.#released.length + this.#failed.length + this.#extended.length > 0;
+    return (
+      this.#isOpen &&
+      this.#doneIds.length + this.#releasedIds.length + this.#failedMessages.length + this.#extensions.length > 0
+    );
   }
 
   get wantsTake(): boolean {
@@ -108,7 +111,7 @@ export class WorkerLink {
   /** Joins the consumer, and then receives leases until `stop` is called. */
   async run(): Promise<void> {
     const { link, topic } = this.#source;
-    const { signal } = this.#stopping;
+    const { signal } = this.#stopController;
     const member = { ...this.#consumerRef, instance: this.#instance };
     const joinInput = { ...member, ...link.origin, ...this.#params.policy };
     try {
@@ -122,7 +125,7 @@ export class WorkerLink {
         this.#checkIncarnation();
         this.#reader = link.nextReader();
         const isLimitKnown = link.nowMs() < this.#warnedMs + LIMIT_WARNING_INTERVAL_MS;
-        const input = { ...member, received: this.#received, isLimitKnown, reader: this.#reader };
+        const input = { ...member, received: this.#lastReceivedLease, isLimitKnown, reader: this.#reader };
         const options = { signal, timeoutMs: NO_TIMEOUT, isLongPoll: true };
         const { leased, isUnknown, isAtLimit } = await link.query('aeron.receive', input, options);
         this.#reader = undefined;
@@ -154,8 +157,8 @@ export class WorkerLink {
 
   /** Stops receiving leases. The next `aeron.take` releases any lease that is still in flight to this worker. */
   stop(): void {
-    if (!this.#stopping.signal.aborted) {
-      this.#stopping.abort();
+    if (!this.#stopController.signal.aborted) {
+      this.#stopController.abort();
       this.needsTake = true;
       if (this.#reader !== undefined) {
         this.#source.link.stop(this.#reader);
@@ -166,27 +169,27 @@ export class WorkerLink {
   /** Stops sending commands, and cancels the pending lease extensions. */
   close(): void {
     this.#isOpen = false;
-    for (const { resolve } of this.#extended.splice(0)) {
+    for (const { resolve } of this.#extensions.splice(0)) {
       resolve(undefined);
     }
   }
 
   done({ batch, id }: InFlightMessage): void {
-    addTo(this.#done, batch.lease, id);
+    addTo(this.#doneIds, batch.lease, id);
   }
 
   release({ batch, id }: InFlightMessage): void {
-    addTo(this.#released, batch.lease, id);
+    addTo(this.#releasedIds, batch.lease, id);
   }
 
   fail({ batch, id }: InFlightMessage, info: Pick<FailedMessage, 'reason' | 'error' | 'next'>): void {
-    this.#failed.push({ lease: batch.lease, id, ...info });
+    this.#failedMessages.push({ lease: batch.lease, id, ...info });
   }
 
   /** Queues a lease extension. Resolves with its start time, or with undefined if the worker lost the message. */
   extend({ batch, id }: InFlightMessage, durationMs: number, isIsolated: boolean): Promise<number | undefined> {
     return new Promise((resolve) => {
-      this.#extended.push({ lease: batch.lease, id, durationMs: withSlack(durationMs), isIsolated, resolve });
+      this.#extensions.push({ lease: batch.lease, id, durationMs: withSlack(durationMs), isIsolated, resolve });
       if (!this.#isOpen) {
         this.close();
       }
@@ -198,7 +201,7 @@ export class WorkerLink {
    * so that a rejection affects no other message.
    */
   finish({ batch, id, outputs, followsSimpleAck }: InFlightMessage, onRejected: (error: CallError) => void): void {
-    while (followsSimpleAck && this.#isOpen && this.#done.length > 0) {
+    while (followsSimpleAck && this.#isOpen && this.#doneIds.length > 0) {
       void this.take();
     }
     const parts = Array.from(outputs ?? [], ([topic, records]) => ({ topic, records: BYTES.concat(records) }));
@@ -211,24 +214,25 @@ export class WorkerLink {
   take(): Promise<void> {
     const { link } = this.#source;
     const capacity = { length: link.batchLength };
-    const done = takeIds(this.#done, capacity);
+    const done = takeIds(this.#doneIds, capacity);
     // Report failures only after all acknowledgements, because the cluster must get a key's results in order.
-    const failed = this.#done.length > 0 ? [] : takeEntries(this.#failed, capacity, ({ error }) => 3 * error.length);
-    const extended = takeEntries(this.#extended, capacity, () => 0);
+    const failed =
+      this.#doneIds.length > 0 ? [] : takeEntries(this.#failedMessages, capacity, ({ error }) => 3 * error.length);
+    const extended = takeEntries(this.#extensions, capacity, () => 0);
     const sentMs = Math.floor(link.nowMs());
     const leaseMs = withSlack(this.#params.deadlineMs);
     const input = {
       ...this.#consumerRef,
       instance: this.#instance,
-      received: this.#received,
-      isStopping: this.#stopping.signal.aborted,
+      received: this.#lastReceivedLease,
+      isStopping: this.#stopController.signal.aborted,
       ...this.#listener.onTake(),
       maxBytes: Math.min(link.readLength, this.#maxBytes),
       leaseMs,
       clockMs: sentMs,
       done,
       failed,
-      released: takeIds(this.#released, capacity),
+      released: takeIds(this.#releasedIds, capacity),
       extended: extended.map(({ resolve: _, ...fields }) => fields),
     };
     this.needsTake = false;
@@ -269,11 +273,11 @@ export class WorkerLink {
 
   #accept(leased: Leased): void {
     const { lease, records, unread } = leased;
-    this.#received = lease;
+    this.#lastReceivedLease = lease;
     this.needsTake = true;
     this.#maxBytes = unread.length > 0 ? Math.max(MIN_LEASE_LENGTH, records.length) : 2 * this.#maxBytes;
     for (const id of unread) {
-      addTo(this.#released, lease, id);
+      addTo(this.#releasedIds, lease, id);
     }
     this.#listener.onLeased(leased);
   }

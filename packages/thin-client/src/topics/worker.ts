@@ -39,7 +39,7 @@ const MAX_PENDING_COUNT = 2;
 /** A timer that is this late shows that the event loop was blocked, perhaps by the handler of another message. */
 const BLOCKED_MS = 250;
 /** The weight of the latest handler call in the moving average of handler durations. */
-const SMOOTHING = 0.1;
+const SMOOTHING_FACTOR = 0.1;
 const MIN_HANDLER_MS = 0.001;
 /** The error texts for redeliveries that the previous worker could not report. The next worker reports them. */
 const REDELIVERY_ERRORS: Partial<Record<RedeliveryReason, string>> = {
@@ -77,7 +77,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   #queuedCount = 0;
   readonly #possiblePoisons = new Set<InFlightMessage>();
   /** The handlers that have returned a promise, and are not overdue. */
-  readonly #running = new Set<InFlightMessage>();
+  readonly #runningMessages = new Set<InFlightMessage>();
   /** The number of concurrency slots that are reserved for a possible poison message. */
   #reservedCount = 0;
   /** The conditions that `#until` waits for, each with the function that resolves its promise. */
@@ -107,16 +107,16 @@ export class Worker implements WorkerListener, DeliveryHost {
     const { link } = this.#source;
     const { signal } = this.#params;
     const calls = this.#calls;
-    const handled = this.#until(() => this.#isStopping && this.#running.size === 0);
+    const handled = this.#until(() => this.#isStopping && this.#runningMessages.size === 0);
     const reported = handled.then(() => this.#until(() => calls.pendingCount === 0 && !calls.wantsTake));
     const stop = (): Promise<void> | undefined => {
       this.#stop();
-      return this.#running.size > 0 || this.#isStarting ? handled : undefined;
+      return this.#runningMessages.size > 0 || this.#isStarting ? handled : undefined;
     };
     // A message whose handler is still running keeps its lease, so that no other worker gets it before the deadline.
     const finish = (): Promise<void> => {
       this.#stop();
-      this.#running.forEach((inFlight) => void this.#abandon(inFlight, 'its client was closed'));
+      this.#runningMessages.forEach((inFlight) => void this.#abandon(inFlight, 'its client was closed'));
       return reported;
     };
     if (signal?.aborted) {
@@ -215,7 +215,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   }
 
   onRenewed(endMs: number): void {
-    if (this.#running.size > 0 && this.#source.link.nowMs() >= this.#leaseEndMs) {
+    if (this.#runningMessages.size > 0 && this.#source.link.nowMs() >= this.#leaseEndMs) {
       this.#checkTimes(); // the renewal may have come too late for the running handlers
     }
     this.#leaseEndMs = Math.max(this.#leaseEndMs, endMs);
@@ -300,7 +300,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     const calls = this.#calls;
     const first = this.#next;
     let nowMs = link.nowMs();
-    while (this.#next < this.#queue.length && this.#running.size + this.#reservedCount < concurrency) {
+    while (this.#next < this.#queue.length && this.#runningMessages.size + this.#reservedCount < concurrency) {
       if (this.#isStopping) {
         return true;
       }
@@ -329,7 +329,7 @@ export class Worker implements WorkerListener, DeliveryHost {
         this.#release(inFlight);
       } else {
         this.#queuedCount--;
-        nowMs = this.#begin(inFlight, nowMs);
+        nowMs = this.#startHandler(inFlight, nowMs);
       }
     }
     const hasStarted = this.#next !== first;
@@ -341,7 +341,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   }
 
   /** Starts a message's handler, and returns the time at which the handler returned. */
-  #begin(inFlight: InFlightMessage, startMs: number): number {
+  #startHandler(inFlight: InFlightMessage, startMs: number): number {
     const { link, topic, decode } = this.#source;
     const { consumer, handle, deadlineMs } = this.#params;
     const { batch, start, offset, timeMs, redelivery } = inFlight;
@@ -369,14 +369,14 @@ export class Worker implements WorkerListener, DeliveryHost {
     }
     this.#isStarting = false;
     if (typeof (result as PromiseLike<unknown> | undefined)?.then !== 'function') {
-      return this.#end(inFlight, startMs);
+      return this.#recordResult(inFlight, startMs);
     }
     const end = (): void => {
-      this.#running.delete(inFlight);
-      this.#end(inFlight, startMs);
+      this.#runningMessages.delete(inFlight);
+      this.#recordResult(inFlight, startMs);
       this.onProgress();
     };
-    this.#running.add(inFlight);
+    this.#runningMessages.add(inFlight);
     this.#checkAt(Math.min(inFlight.deadlineMs, this.#calls.renewedMs + deadlineMs / 2));
     Promise.resolve(result).then(end, (error) => {
       inFlight.choice ??= { next: null, error };
@@ -389,12 +389,12 @@ export class Worker implements WorkerListener, DeliveryHost {
    * Records a handler's result and returns the current time. A late success counts, but a late failure is ignored,
    * because the missed deadline was already reported.
    */
-  #end(inFlight: InFlightMessage, startMs: number): number {
+  #recordResult(inFlight: InFlightMessage, startMs: number): number {
     const { choice, nextWithKey: follower, outputs } = inFlight;
     const nowMs = this.#source.link.nowMs();
     const wasOverdue = inFlight.state === 'overdue';
     const averageMs = this.#handlerMs === NO_TIMEOUT ? nowMs - startMs : this.#handlerMs;
-    this.#handlerMs = Math.max(MIN_HANDLER_MS, averageMs + SMOOTHING * (nowMs - startMs - averageMs));
+    this.#handlerMs = Math.max(MIN_HANDLER_MS, averageMs + SMOOTHING_FACTOR * (nowMs - startMs - averageMs));
     inFlight.state = 'ended';
     if (choice !== undefined) {
       if (!wasOverdue) {
@@ -436,14 +436,14 @@ export class Worker implements WorkerListener, DeliveryHost {
     const isQueued = (): boolean => this.#possiblePoisons.has(inFlight);
     // The last attempt runs in isolation, so that a crash caused by another message can't make this one a dead letter.
     this.#reservedCount = inFlight.isLast ? NO_TIMEOUT : 1;
-    await this.#until(() => !isQueued() || this.#running.size < (inFlight.isLast ? 1 : concurrency));
+    await this.#until(() => !isQueued() || this.#runningMessages.size < (inFlight.isLast ? 1 : concurrency));
     const sentMs = isQueued() ? await this.#extend(inFlight, deadlineMs, true) : undefined;
     if (this.#possiblePoisons.delete(inFlight)) {
       if (sentMs === undefined || this.#isStopping || inFlight.leaseEndMs - link.nowMs() < deadlineMs / 2) {
         this.#calls.release(inFlight);
       } else {
         this.#reservedCount = inFlight.isLast ? NO_TIMEOUT : 0;
-        this.#begin(inFlight, link.nowMs());
+        this.#startHandler(inFlight, link.nowMs());
         await this.#until(() => inFlight.state !== 'running');
       }
     }
@@ -483,7 +483,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     this.#timer?.cancel();
     this.#timer = undefined;
     let dueMs = this.#releaseOlderThan(nowMs - this.#maxQueuedMs) + this.#maxQueuedMs;
-    for (const inFlight of this.#running) {
+    for (const inFlight of this.#runningMessages) {
       const endMs = Math.max(inFlight.leaseEndMs, this.#leaseEndMs);
       const wasBlocked = nowMs >= inFlight.deadlineMs + BLOCKED_MS && !inFlight.redelivery?.isPossiblePoison;
       if (nowMs >= endMs || wasBlocked) {
@@ -495,7 +495,7 @@ export class Worker implements WorkerListener, DeliveryHost {
         dueMs = Math.min(dueMs, endMs, inFlight.deadlineMs);
       }
     }
-    if (this.#running.size + this.#possiblePoisons.size > 0) {
+    if (this.#runningMessages.size + this.#possiblePoisons.size > 0) {
       calls.needsTake ||= nowMs >= calls.renewedMs + deadlineMs / 2;
       dueMs = Math.min(dueMs, (calls.needsTake ? nowMs : calls.renewedMs) + deadlineMs / 2);
     }
@@ -518,7 +518,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     };
     this.#queue = this.#queue.slice(this.#next).filter(keepOrRelease);
     this.#next = 0;
-    for (const inFlight of this.#running) {
+    for (const inFlight of this.#runningMessages) {
       inFlight.nextWithKey =
         inFlight.nextWithKey !== undefined && keepOrRelease(inFlight.nextWithKey) ? inFlight.nextWithKey : undefined;
     }
@@ -542,7 +542,7 @@ export class Worker implements WorkerListener, DeliveryHost {
 
   /** Abandons a running message whose lease expired. The worker that receives it next reports the redelivery. */
   #loseLease(inFlight: InFlightMessage): void {
-    if (this.#running.has(inFlight)) {
+    if (this.#runningMessages.has(inFlight)) {
       this.#abandon(inFlight, 'its worker stalled or lost its connection');
       this.#calls.fail(inFlight, { reason: 'lost', error: '', next: null });
     }
@@ -551,7 +551,7 @@ export class Worker implements WorkerListener, DeliveryHost {
   /** Abandons a message whose handler still runs. This frees the handler's concurrency slot, and fires its signal. */
   #abandon(inFlight: InFlightMessage, reason: string): CallError {
     const error = this.#lostError(inFlight, reason);
-    this.#running.delete(inFlight);
+    this.#runningMessages.delete(inFlight);
     this.#release(inFlight.nextWithKey);
     inFlight.nextWithKey = undefined;
     inFlight.state = 'overdue';

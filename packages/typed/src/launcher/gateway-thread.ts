@@ -3,7 +3,12 @@
  * Runs the gateway of a member in a dedicated thread. So the service's handlers can't delay the gateway's clients, and
  * unauthenticated traffic can't delay the member. See docs/internals/typed-services.md#the-gateway.
  */
-import { type NodeReporting, type NodeSources, type Part, sessionSettings } from '@aeron/cluster/internal-launcher';
+import {
+  type Component,
+  type NodeReporting,
+  type NodeSources,
+  sessionSettings,
+} from '@aeron/cluster/internal-launcher';
 import { AeronError } from '@aeron/core';
 import {
   ComponentLogger,
@@ -55,7 +60,7 @@ export async function startGateway(
   data: GatewayData,
   rules: Rules,
   reporting: NodeReporting,
-): Promise<Part & { readonly url: string }> {
+): Promise<Component & { readonly url: string }> {
   const logger = new ComponentLogger('gateway', reporting.logger);
   const onError = logger.errorHandlerFor(reporting);
   const module = threadModule('gateway-thread', '../bin', import.meta.url);

@@ -26,7 +26,7 @@ export class GatewayUpstream implements Upstream {
   readonly #listener: UpstreamListener;
   readonly #connect: (signal: AbortSignal) => Promise<ClusterClient>;
   readonly #closed = new AbortController();
-  #connecting: Promise<void>;
+  #connectPromise: Promise<void>;
   #client: ClusterClient | undefined;
   /** The last session that was reported to the listener. */
   #session: AeronCluster | undefined;
@@ -38,7 +38,7 @@ export class GatewayUpstream implements Upstream {
     this.#host = host;
     this.#listener = listener;
     this.#connect = connect;
-    this.#connecting = this.#tryConnect();
+    this.#connectPromise = this.#tryConnect();
   }
 
   get unavailableReason(): string | undefined {
@@ -72,24 +72,24 @@ export class GatewayUpstream implements Upstream {
   async close(): Promise<void> {
     this.#closed.abort();
     this.#cancelRetry?.();
-    await this.#connecting;
+    await this.#connectPromise;
     await this.#client?.close();
   }
 
   async #tryConnect(): Promise<void> {
     try {
-      this.#use(await this.#connect(this.#closed.signal));
+      this.#useClient(await this.#connect(this.#closed.signal));
     } catch (error) {
       if (!this.#closed.signal.aborted) {
         this.#onFailure(error);
         this.#cancelRetry = this.#host.after(RETRY_DELAY_MS, () => {
-          this.#connecting = this.#tryConnect();
+          this.#connectPromise = this.#tryConnect();
         });
       }
     }
   }
 
-  #use(client: ClusterClient): void {
+  #useClient(client: ClusterClient): void {
     this.#client = client;
     client.on('message', ({ data }) => this.#listener.onResponse(this.#session?.clusterSessionId ?? -1, data));
     client.on('sessionLost', ({ message }) => {

@@ -18,11 +18,11 @@ import {
 } from '@aeron/cluster/internal';
 import {
   ClusteredServiceContainer,
+  type Component,
   closeInReverse,
   type NodeReporting,
   type NodeSources,
   nodeSettings,
-  type Part,
   type RunningNode,
   SNAPSHOT_DEFAULTS,
   serveNodeProbes,
@@ -184,7 +184,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   let node: RunningNode;
   preferArenas();
   trimWhenIdle();
-  const launch = (): Promise<Part> =>
+  const launch = (): Promise<Component> =>
     ClusteredServiceContainer.launch({
       // the service needs the node's storage reserve setting to calculate its default limits
       ...withNodeDefaults(sources),
@@ -336,9 +336,9 @@ function isCausedByShutdown(error: unknown): boolean {
 async function startMember(
   sources: NodeSources,
   reporting: NodeReporting,
-  launch: () => Promise<Part>,
+  launch: () => Promise<Component>,
 ): Promise<RunningNode> {
-  let services: readonly Part[] = [];
+  let services: readonly Component[] = [];
   let replacing = Promise.resolve();
   const failures: unknown[] = [];
   let onFailure: (error: unknown) => void;
@@ -355,7 +355,7 @@ async function startMember(
     // Ignore a clean stop, which also happens when the consensus module stops.
     service.closed.catch((error) => isCausedByShutdown(error) || onFailure(error));
   };
-  const close = async (parts: readonly Part[]): Promise<void> => {
+  const close = async (parts: readonly Component[]): Promise<void> => {
     // Close the node first, because a leader needs its service for the leadership transfer.
     await closeInReverse(parts);
     await replacing;

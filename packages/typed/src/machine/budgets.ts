@@ -104,7 +104,7 @@ export function reject(code: CallErrorCode, message: string, data?: unknown): ne
 }
 
 /** Counts the work units that handlers use, and enforces the limit of the running handler. */
-export class Work {
+export class WorkMeter {
   /** The work of all handlers so far. */
   total = 0;
   #limit = Number.POSITIVE_INFINITY;

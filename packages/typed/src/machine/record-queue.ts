@@ -29,9 +29,9 @@ const NONE = -1;
 
 // The field offsets in a record's header. The key and value follow and may span pages; the header never does.
 const PREVIOUS = 0;
-const RANK = 8;
-const HASH = 16;
-const TAG = 20;
+const RANK_OFFSET = 8;
+const HASH_OFFSET = 16;
+const TAG_OFFSET = 20;
 /** Packs two lengths: the key's in the low `KEY_BITS` bits, and the value's in the rest. */
 const LENGTHS = 24;
 const HEADER_LENGTH = 28;
@@ -110,7 +110,7 @@ class Pages {
   recordAt(position: number): StoredRecord {
     const lengths = this.int(position, LENGTHS);
     const value = this.read(position + HEADER_LENGTH + (lengths & MAX_KEY_LENGTH), lengths >>> KEY_BITS);
-    return [this.float(position, RANK), this.int(position, TAG), value];
+    return [this.float(position, RANK_OFFSET), this.int(position, TAG_OFFSET), value];
   }
 
   lengthAt(position: number): number {
@@ -145,7 +145,7 @@ export class RecordQueue {
     const keyLength = putKey(key);
     const hash = localHashOf(keyLength);
     for (let at = this.#newest(this.#bucketOf(hash)); at >= this.#head; at = pages.float(at, PREVIOUS)) {
-      if (pages.int(at, HASH) === hash && pages.keyAt(at).compare(keyBytes, 0, keyLength) === 0) {
+      if (pages.int(at, HASH_OFFSET) === hash && pages.keyAt(at).compare(keyBytes, 0, keyLength) === 0) {
         return pages.recordAt(at);
       }
     }
@@ -165,9 +165,9 @@ export class RecordQueue {
     }
     const page = pages.at(position);
     const offset = position & OFFSET_MASK;
-    page.setFloat64(offset + RANK, rank, true);
-    page.setInt32(offset + HASH, hash, true);
-    page.setInt32(offset + TAG, tag, true);
+    page.setFloat64(offset + RANK_OFFSET, rank, true);
+    page.setInt32(offset + HASH_OFFSET, hash, true);
+    page.setInt32(offset + TAG_OFFSET, tag, true);
     page.setInt32(offset + LENGTHS, (value.length << KEY_BITS) | keyLength, true);
     pages.write(position + HEADER_LENGTH, keyBytes, keyLength);
     pages.write(position + HEADER_LENGTH + keyLength, value, value.length);
@@ -180,12 +180,12 @@ export class RecordQueue {
 
   /** The tag of the oldest record. There must be one. */
   get oldestTag(): number {
-    return this.#pages.int(this.#head, TAG);
+    return this.#pages.int(this.#head, TAG_OFFSET);
   }
 
   /** The rank of the oldest record; Infinity if there is none. */
   get oldestRank(): number {
-    return this.size === 0 ? Number.POSITIVE_INFINITY : this.#pages.float(this.#head, RANK);
+    return this.size === 0 ? Number.POSITIVE_INFINITY : this.#pages.float(this.#head, RANK_OFFSET);
   }
 
   /** Drops the oldest record if its rank is below `belowRank`. @returns whether a record was dropped. */
@@ -193,7 +193,7 @@ export class RecordQueue {
     const position = this.#head;
     const offset = position & OFFSET_MASK;
     const page = this.size === 0 ? undefined : this.#pages.at(position);
-    if (page === undefined || page.getFloat64(offset + RANK, true) >= belowRank) {
+    if (page === undefined || page.getFloat64(offset + RANK_OFFSET, true) >= belowRank) {
       return false;
     }
     const length = recordLength(page.getInt32(offset + LENGTHS, true));
@@ -261,7 +261,7 @@ export class RecordQueue {
   }
 
   #link(position: number): void {
-    const bucket = this.#bucketOf(this.#pages.int(position, HASH));
+    const bucket = this.#bucketOf(this.#pages.int(position, HASH_OFFSET));
     this.#pages.at(position).setFloat64((position & OFFSET_MASK) + PREVIOUS, this.#newest(bucket), true);
     this.#segmentOf(bucket)[bucket % BUCKETS_PER_SEGMENT] = position;
   }

@@ -37,7 +37,7 @@ export class Announcer {
   #membership: ResolvedMembership | undefined;
   /** The member list from which `#membership` was derived. */
   #knownMembers: Cluster['announcedMembers'];
-  #connecting: AsyncConnect | undefined;
+  #asyncConnect: AsyncConnect | undefined;
   #session: AeronCluster | undefined;
   /** The announcement that was sent to the current leader. */
   #sentVersion: NextVersion | undefined;
@@ -83,10 +83,10 @@ export class Announcer {
 
   close(): void {
     if (!this.#cluster.aeron.isClosed) {
-      this.#connecting?.close();
+      this.#asyncConnect?.close();
       this.#session?.close().catch(this.#cluster.context.onError);
     }
-    this.#connecting = undefined;
+    this.#asyncConnect = undefined;
     this.#session = undefined;
     this.#sentVersion = undefined;
   }
@@ -106,19 +106,19 @@ export class Announcer {
       return 0;
     }
     const { aeron } = this.#cluster;
-    const step = this.#connecting?.step;
-    this.#connecting ??= new AsyncConnect(aeron, config);
-    this.#connecting.onTimeout = (error) => this.#report(next, error);
-    const opened = this.#connecting.poll();
+    const step = this.#asyncConnect?.step;
+    this.#asyncConnect ??= new AsyncConnect(aeron, config);
+    this.#asyncConnect.onTimeout = (error) => this.#report(next, error);
+    const opened = this.#asyncConnect.poll();
     if (opened !== undefined) {
       const onNewLeader = (): void => {
         this.#sentVersion = undefined;
       };
       this.#session = new AeronCluster(aeron, config, { onMessage: () => undefined, onNewLeader }, opened);
-      this.#connecting = undefined;
+      this.#asyncConnect = undefined;
       this.#failureCount = 0;
     }
-    return step === this.#connecting?.step ? 0 : 1;
+    return step === this.#asyncConnect?.step ? 0 : 1;
   }
 
   #announce(session: AeronCluster, membership: ResolvedMembership, next: NextVersion, nowNs: number): number {

@@ -22,7 +22,7 @@ const ACCESS: AuditRow = {
   fields: ['topic', 'access'],
 };
 
-const AUDITED = new Map<string, AuditRow>([
+const AUDITED_CALLS = new Map<string, AuditRow>([
   ['aeron.grant', { ...GRANT, text: 'permissions granted' }],
   ['aeron.revoke', { ...GRANT, text: 'permissions revoked' }],
   [
@@ -48,7 +48,7 @@ export class AuditLog {
 
   /** Runs a built-in command, and logs it if it succeeds. */
   run(call: BuiltInCall, execute: () => Execution): Execution {
-    const row = AUDITED.get(call.name);
+    const row = AUDITED_CALLS.get(call.name);
     if (row === undefined) {
       return execute();
     }

@@ -40,12 +40,12 @@ import { clientExpired, INVALID_MESSAGE } from './validation.ts';
 
 /** The work budget of a command list, as a multiple of `maxWork`. Commands beyond the budget are rejected. */
 const LIST_WORK_FACTOR = 2;
-const INVALID = rejection('INVALID_MESSAGE', INVALID_MESSAGE.message);
+const MALFORMED = rejection('INVALID_MESSAGE', INVALID_MESSAGE.message);
 const SKIPPED = rejection(
   'HANDLER_FAILED',
   'the service hung on the log entry that contains this call, so an operator skipped that entry',
 );
-const EXHAUSTED = rejection('NOT_STARTED', "earlier commands in the same batch exhausted the batch's work budget");
+const NO_BUDGET = rejection('NOT_STARTED', "earlier commands in the same batch exhausted the batch's work budget");
 const copier = new FrozenCopier('result', updateCrc32);
 
 export class Commands {
@@ -63,7 +63,7 @@ export class Commands {
 
   /** Handles a message with one command. `command` is undefined if the message is invalid. */
   onCommand(session: ClientSession, id: number | null, command: Command | undefined): void {
-    const outcome = command === undefined ? packed(INVALID) : this.#apply(session, command);
+    const outcome = command === undefined ? packed(MALFORMED) : this.#apply(session, command);
     this.#dependencies.replies.respondToCommand(session, id, outcome);
   }
 
@@ -79,8 +79,8 @@ export class Commands {
       // Never reject a publish for lack of work budget: a retry would reorder it, and the size of a publish already
       // bounds its work.
       const rejected =
-        work.total < workEnd || (request?.type === COMMAND && request.name === PUBLISH) ? undefined : EXHAUSTED;
-      const stored = request?.type === COMMAND ? this.#apply(session, request, rejected) : packed(INVALID);
+        work.total < workEnd || (request?.type === COMMAND && request.name === PUBLISH) ? undefined : NO_BUDGET;
+      const stored = request?.type === COMMAND ? this.#apply(session, request, rejected) : packed(MALFORMED);
       // Once the budget is exhausted, skip large stored responses. The client retries those commands later.
       if (stored !== undefined && (rejected === undefined || stored.length <= MAX_LIST_LENGTH)) {
         work.total += workOfBytes(stored.length);
@@ -113,7 +113,7 @@ export class Commands {
     const { clients, keys } = state;
     const { nowMs, rules } = executor;
     const identity = identityOf(session);
-    const client = clients.onCommand(clientId, identity, secret, rejected === EXHAUSTED ? 0 : oldestPendingId, nowMs);
+    const client = clients.onCommand(clientId, identity, secret, rejected === NO_BUDGET ? 0 : oldestPendingId, nowMs);
     if (client === undefined) {
       return packed(rejection('CLIENT_EXPIRED', clientExpired(clientId).message));
     }

@@ -142,7 +142,7 @@ export class Executor implements TopicHost {
   apply(kind: Exclude<HandlerKind, 'queries'>, name: string, input: unknown, caller = ''): Execution {
     const handler = this.rules[kind].get(name);
     if (handler === undefined) {
-      return this.#unknown(kind, name);
+      return this.#unknownHandler(kind, name);
     }
     const tables = this.#tables;
     const isCommand = kind === 'commands';
@@ -169,7 +169,7 @@ export class Executor implements TopicHost {
       }
     } catch (thrown) {
       tables.rollBack();
-      return { ...this.#failed(thrown), hasRun: this.#hasRun };
+      return { ...this.#failedExecution(thrown), hasRun: this.#hasRun };
     }
     this.#addToResultHash(resultCopier.hash);
     tables.commit();
@@ -193,12 +193,12 @@ export class Executor implements TopicHost {
       if (isPromise(steps)) {
         success(steps); // a migration must not be async, so this throws an error that says so
       }
-      while (isGenerator(steps) && this.#step(() => this.#advance(steps))) {
+      while (isGenerator(steps) && this.#step(() => this.#advanceMigration(steps))) {
         yield;
       }
       yield* tables.buildIndexes(rules.tables);
     } catch (thrown) {
-      return this.#failed(thrown);
+      return this.#failedExecution(thrown);
     }
     this.#addToResultHash(0);
     state.tables = tables;
@@ -216,7 +216,7 @@ export class Executor implements TopicHost {
   query(name: string, input: unknown, caller: string): Execution {
     const handler = this.rules.queries.get(name);
     if (handler === undefined) {
-      return this.#unknown('queries', name);
+      return this.#unknownHandler('queries', name);
     }
     try {
       return this.#run(caller, () => success(this.#call(handler, this.#queryContext, input, name)), false);
@@ -232,7 +232,7 @@ export class Executor implements TopicHost {
   check(name: string, input: unknown, caller: string, newest: Rules): Outcome {
     const handler = this.rules.commands.get(name);
     if (handler === undefined) {
-      return this.#unknown('commands', name).outcome;
+      return this.#unknownHandler('commands', name).outcome;
     }
     return this.#runCheck(caller, () => {
       this.#permittedInput(handler, input, name);
@@ -283,7 +283,7 @@ export class Executor implements TopicHost {
     try {
       return run();
     } catch (thrown) {
-      return isInLog ? this.#failed(thrown) : executionOf(thrown);
+      return isInLog ? this.#failedExecution(thrown) : executionOf(thrown);
     }
   }
 
@@ -387,7 +387,7 @@ export class Executor implements TopicHost {
   }
 
   /** Runs the migration's generator for one step's work budget. @returns false when it is complete. */
-  #advance(steps: Iterator<unknown>): boolean {
+  #advanceMigration(steps: Iterator<unknown>): boolean {
     const { work } = this.#state;
     for (const end = work.total + Math.min(STEP_WORK, this.rules.limits.maxWork / 2); work.total < end; work.spend(1)) {
       if (steps.next().done) {
@@ -444,7 +444,7 @@ export class Executor implements TopicHost {
     }
   }
 
-  #failed(thrown: unknown): Execution {
+  #failedExecution(thrown: unknown): Execution {
     const { scalars } = this.#state;
     scalars.resultHash = mixHashWord(scalars.resultHash, thrown instanceof Rejection ? thrown.hash : -2);
     return executionOf(thrown);
@@ -547,7 +547,7 @@ export class Executor implements TopicHost {
     effects.hash = mixHashWord(effects.hash, timerId);
   }
 
-  #unknown(kind: HandlerKind, name: string): Execution {
+  #unknownHandler(kind: HandlerKind, name: string): Execution {
     return rejection(
       'UNKNOWN_CALL',
       `name not found in the service's ${kind}: name=${name} version=${this.rules.version}`,

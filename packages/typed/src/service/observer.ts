@@ -74,7 +74,7 @@ export class Observer {
   #timer: unknown;
   #lagTimer: unknown;
   /** The consumers that had a lag at the last update of all counters. */
-  #lagging: ReportedConsumer[] = [];
+  #laggingConsumers: ReportedConsumer[] = [];
   /** The rules whose limits were last compared with this member's heap. */
   #checkedRules: Rules | undefined;
 
@@ -195,7 +195,7 @@ export class Observer {
   }
 
   #scheduleLags(): void {
-    if (this.#lagging.length > 0) {
+    if (this.#laggingConsumers.length > 0) {
       this.#lagTimer ??= this.#cluster.aeron.platform.scheduler.after(
         LAG_INTERVAL_MS,
         () => this.#publishLags(),
@@ -214,7 +214,7 @@ export class Observer {
     }
     const { nowMs } = this.#requests.time;
     try {
-      for (const { topic, consumer, timedMetrics } of this.#lagging) {
+      for (const { topic, consumer, timedMetrics } of this.#laggingConsumers) {
         const info = timedInfoOf(this.#state.topics, topic, consumer, nowMs);
         for (const { label, measure } of timedMetrics) {
           this.#set(label, measure(info));
@@ -228,7 +228,7 @@ export class Observer {
 
   /** Reports a failure to compute metrics, unless it is a corrupt file, for which the container restarts the member. */
   #onSamplingFailure(error: Error): void {
-    this.#lagging = [];
+    this.#laggingConsumers = [];
     if (!(error instanceof AgentTerminationError)) {
       this.#onFailure(error);
     }
@@ -305,7 +305,7 @@ export class Observer {
       yield [labelOf('topic_bytes', { topic: name }), log.length];
     }
     const { nowMs } = this.#requests.time;
-    this.#lagging = [];
+    this.#laggingConsumers = [];
     for (const { topic, consumer } of reportedConsumers(topics)) {
       const info = timedInfoOf(topics, topic, consumer, nowMs);
       const { lagMessages, deadLetterCount } = info;
@@ -320,7 +320,7 @@ export class Observer {
         yield [labelOf('consumer_dead_letters', labels), deadLetterCount];
       }
       if (lagMessages > 0) {
-        this.#lagging.push({ topic, consumer, timedMetrics });
+        this.#laggingConsumers.push({ topic, consumer, timedMetrics });
       }
     }
   }

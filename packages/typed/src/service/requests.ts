@@ -52,7 +52,7 @@ export class Requests {
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
   readonly #replies: Replies;
-  readonly #newest: Rules;
+  readonly #newestRules: Rules;
   readonly #listener: RequestListener;
   readonly #topics: TopicCalls;
   readonly #commands: Commands;
@@ -65,7 +65,7 @@ export class Requests {
     const rules = version === 0 ? NO_RULES : requireRules(newest, version, schemaHash, cluster);
     this.#cluster = cluster;
     this.#state = state;
-    this.#newest = newest;
+    this.#newestRules = newest;
     this.#listener = listener;
     this.#replies = new Replies(cluster);
     const parts = { cluster, state, replies: this.#replies };
@@ -183,7 +183,7 @@ export class Requests {
         this.#upgrades.onActivate(session, request);
         break;
       case SET_LIMIT:
-        this.#replies.respond(session, request.id, setLimit(this.#dependencies, this.#newest, session, request));
+        this.#replies.respond(session, request.id, setLimit(this.#dependencies, this.#newestRules, session, request));
         break;
       default:
         this.#cluster.asQuery(() => this.onQuery(session, message));

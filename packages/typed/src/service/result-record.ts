@@ -27,17 +27,17 @@ const SLOT_LENGTH = 32;
 const FIRST_SLOT = FORMAT_HEADER_LENGTH;
 const SECOND_SLOT = FIRST_SLOT + SLOT_LENGTH;
 const FORMAT_HEADER = encodeFormatHeaders(FORMATS.results);
-const POSITION = 0;
-const TIME = 8;
-const HASH = 16;
-const CHECKSUM = 20;
+const POSITION_OFFSET = 0;
+const TIME_OFFSET = 8;
+const HASH_OFFSET = 16;
+const CHECKSUM_OFFSET = 20;
 
 export class ResultRecord {
   readonly #cluster: Cluster;
   readonly #path: string;
   #file: { readonly view: DataView; readonly bytes: Uint8Array; unmap(): void } | undefined;
   /** The last record of the previous run. It is cleared once the replay has reached its position. */
-  #expected: ReturnType<typeof newestRecord>;
+  #expectedRecord: ReturnType<typeof newestRecord>;
   #offset = FIRST_SLOT;
 
   constructor(cluster: Cluster) {
@@ -55,22 +55,22 @@ export class ResultRecord {
   /** Records the hash after an entry, or compares it during a replay. @throws AgentTerminationError on a mismatch. */
   onEntry(hash: number): void {
     const { logPosition, time } = this.#cluster;
-    const expected = this.#expected;
+    const expected = this.#expectedRecord;
     if (expected !== undefined && logPosition < expected.logPosition) {
       return;
     }
     if (logPosition === expected?.logPosition && time === expected.time && hash !== expected.hash) {
       this.#onResultMismatch(logPosition);
     }
-    this.#expected = undefined;
+    this.#expectedRecord = undefined;
     if (this.#file !== undefined) {
       const { view, bytes } = this.#file;
       const offset = this.#offset;
       this.#offset = offset === FIRST_SLOT ? SECOND_SLOT : FIRST_SLOT;
-      view.setFloat64(offset + POSITION, logPosition, true);
-      view.setFloat64(offset + TIME, time, true);
-      view.setInt32(offset + HASH, hash, true);
-      view.setInt32(offset + CHECKSUM, checksumOf(bytes, offset), true);
+      view.setFloat64(offset + POSITION_OFFSET, logPosition, true);
+      view.setFloat64(offset + TIME_OFFSET, time, true);
+      view.setInt32(offset + HASH_OFFSET, hash, true);
+      view.setInt32(offset + CHECKSUM_OFFSET, checksumOf(bytes, offset), true);
     }
   }
 
@@ -99,7 +99,7 @@ export class ResultRecord {
     );
     // Invalidate both slots: the next record has the same position, so a restart could pick the stale record.
     for (const offset of [FIRST_SLOT, SECOND_SLOT]) {
-      this.#file?.view.setInt32(offset + CHECKSUM, ~checksumOf(this.#file.bytes, offset), true);
+      this.#file?.view.setInt32(offset + CHECKSUM_OFFSET, ~checksumOf(this.#file.bytes, offset), true);
     }
   }
 
@@ -116,9 +116,9 @@ export class ResultRecord {
         : mapper.create(this.#path, FILE_LENGTH, { sparse: false });
     const view = new DataView(mapped.memory, mapped.memoryOffset, FILE_LENGTH);
     const bytes = new Uint8Array(mapped.memory, mapped.memoryOffset, FILE_LENGTH);
-    this.#expected = newestRecord(view, this.#path);
+    this.#expectedRecord = newestRecord(view, this.#path);
     this.#file = { view, bytes, unmap: () => mapped.unmap() };
-    if (this.#expected === undefined) {
+    if (this.#expectedRecord === undefined) {
       bytes.fill(0).set(FORMAT_HEADER);
     }
   }
@@ -132,15 +132,15 @@ export function newestRecord(
   const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
   const slots = skipFormatHeaders(FORMAT_HEADER, bytes, path);
   return (slots?.length === FILE_LENGTH - FORMAT_HEADER_LENGTH ? [FIRST_SLOT, SECOND_SLOT] : [])
-    .filter((offset) => view.getInt32(offset + CHECKSUM, true) === checksumOf(bytes, offset))
+    .filter((offset) => view.getInt32(offset + CHECKSUM_OFFSET, true) === checksumOf(bytes, offset))
     .map((offset) => ({
-      logPosition: view.getFloat64(offset + POSITION, true),
-      time: view.getFloat64(offset + TIME, true),
-      hash: view.getInt32(offset + HASH, true),
+      logPosition: view.getFloat64(offset + POSITION_OFFSET, true),
+      time: view.getFloat64(offset + TIME_OFFSET, true),
+      hash: view.getInt32(offset + HASH_OFFSET, true),
     }))
     .sort((a, b) => b.logPosition - a.logPosition)[0];
 }
 
 function checksumOf(bytes: Uint8Array, offset: number): number {
-  return fnv1a(FNV_OFFSET_BASIS, bytes, offset, offset + CHECKSUM);
+  return fnv1a(FNV_OFFSET_BASIS, bytes, offset, offset + CHECKSUM_OFFSET);
 }

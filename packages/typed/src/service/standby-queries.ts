@@ -14,7 +14,7 @@ import type { Queries } from './queries.ts';
 import { INVALID_MESSAGE } from './validation.ts';
 
 const READ_ONLY = failure('READ_ONLY', 'a standby serves only queries, and topic reads that use no named consumer');
-const STARTING = failure('TOO_STALE', 'the standby has not caught up since it started');
+const STARTING_FAILURE = failure('TOO_STALE', 'the standby has not caught up since it started');
 
 /** Responds to a query on a standby. @returns undefined while a long poll is pending. */
 export function respondAtStandby(
@@ -25,7 +25,7 @@ export function respondAtStandby(
 ): Outcome | undefined {
   const { ageMs } = query;
   if (ageMs === Number.POSITIVE_INFINITY) {
-    return STARTING;
+    return STARTING_FAILURE;
   }
   if (request === undefined) {
     return INVALID_MESSAGE;

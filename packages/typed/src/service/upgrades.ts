@@ -27,7 +27,7 @@ import { agreedLevel, announcedVersions, isAgreed, NO_VERSION, requireRules } fr
 export class Upgrades {
   readonly #dependencies: RequestDependencies;
   readonly #listener: RequestListener;
-  readonly #newest: Rules;
+  readonly #newestRules: Rules;
   readonly #endEntry: () => void;
   #isMigrating = false;
 
@@ -38,7 +38,7 @@ export class Upgrades {
   constructor(dependencies: RequestDependencies, listener: RequestListener, newest: Rules, endEntry: () => void) {
     this.#dependencies = dependencies;
     this.#listener = listener;
-    this.#newest = newest;
+    this.#newestRules = newest;
     this.#endEntry = endEntry;
   }
 
@@ -55,7 +55,7 @@ export class Upgrades {
       const { version, schemaHash, secret } = first;
       requireFeatureLevel(supportedLevels, first.featureLevel);
       scalars.featureLevel = first.featureLevel;
-      const rules = requireRules(this.#newest, version, schemaHash, cluster);
+      const rules = requireRules(this.#newestRules, version, schemaHash, cluster);
       scalars.memberSecret = secret;
       scalars.heapBytes = first.heapBytes;
       scalars.diskBytes = first.diskBytes;
@@ -132,7 +132,7 @@ export class Upgrades {
 
   #upgrade({ version, schemaHash }: Announcement, onEnd: (outcome: Outcome) => void): void {
     const { cluster, state } = this.#dependencies;
-    const rules = requireRules(this.#newest, version, schemaHash, cluster);
+    const rules = requireRules(this.#newestRules, version, schemaHash, cluster);
     const executor = new Executor(this.#dependencies, rules, state.tables.copy());
     this.#isMigrating = true;
     cluster.continueEntry(this.#migrate(executor, schemaHash, onEnd));

@@ -77,7 +77,7 @@ export function clientExpired(clientId: number): Failure {
 
 export class Validation {
   readonly #dependencies: RequestDependencies;
-  readonly #newest: Rules;
+  readonly #newestRules: Rules;
   readonly #respondToQuery: QueryResponder;
   /** The token bucket for each session's tolerated requests, stored as the time at which it is full again. */
   readonly #rateLimitNs = new WeakMap<ClientSession, number>();
@@ -88,7 +88,7 @@ export class Validation {
   #reserveLog = { consuming: new CallerQuotas(), other: new CallerQuotas() };
 
   constructor(dependencies: RequestDependencies, newest: Rules, respondToQuery: QueryResponder) {
-    this.#newest = newest;
+    this.#newestRules = newest;
     this.#dependencies = dependencies;
     this.#respondToQuery = respondToQuery;
   }
@@ -143,7 +143,7 @@ export class Validation {
         responses.push({ id, outcome: this.#respondToQuery(session, decision.request) });
       } else if (
         decision.kind === 'responded' ||
-        (decision.kind === 'tolerated' && !this.#tolerates(session, length))
+        (decision.kind === 'tolerated' && !this.#tryTolerate(session, length))
       ) {
         responses.push({ id, outcome: decision.outcome });
       } else {
@@ -220,7 +220,8 @@ export class Validation {
     const isBuiltIn = isBuiltInCommand(name);
     const outcome = isBuiltIn
       ? checkBuiltIn(this.#dependencies, session, name, command)
-      : (rejectionOfStep(this.#dependencies, session, command) ?? executor.check(name, input, identity, this.#newest));
+      : (rejectionOfStep(this.#dependencies, session, command) ??
+        executor.check(name, input, identity, this.#newestRules));
     if (outcome.code === null) {
       return {
         kind: 'entitled',
@@ -272,7 +273,7 @@ export class Validation {
     return Math.floor(RESERVE_FRACTION * this.#dependencies.state.scalars.reserveBytes);
   }
 
-  #tolerates(session: ClientSession, length: number): boolean {
+  #tryTolerate(session: ClientSession, length: number): boolean {
     return length <= MAX_LIST_LENGTH && this.#tryAcquireToken(session);
   }
 

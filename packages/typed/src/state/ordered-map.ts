@@ -101,8 +101,8 @@ export class Index {
   *range(prefix: readonly unknown[] = [], bounds: Bounds<unknown> = {}): Generator<Entry> {
     const { gt, gte, lt, lte, reverse = false } = bounds;
     const sign = this.#fields[prefix.length]?.sign ?? 1;
-    const low = this.#edge(prefix, gt ?? gte, -sign, gt != null);
-    const high = this.#edge(prefix, lt ?? lte, sign, lt != null);
+    const low = this.#rangeBoundary(prefix, gt ?? gte, -sign, gt != null);
+    const high = this.#rangeBoundary(prefix, lt ?? lte, sign, lt != null);
     const direction = reverse ? -1 : 1;
     let [last, end] = sign === direction ? [low, high] : [high, low];
     for (let changeCount = -1; changeCount !== this.#changeCount; ) {
@@ -125,7 +125,7 @@ export class Index {
   }
 
   /** Returns the search position before (`side` -1) or after (`side` 1) the entries of a range. */
-  #edge(prefix: readonly unknown[], bound: unknown, side: number, isExclusive: boolean): IndexPosition {
+  #rangeBoundary(prefix: readonly unknown[], bound: unknown, side: number, isExclusive: boolean): IndexPosition {
     const values = bound == null ? prefix : [...prefix, bound];
     const value: Record<string, unknown> = {};
     values.forEach((each, index) => {

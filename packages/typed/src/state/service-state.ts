@@ -29,7 +29,7 @@ import {
   type ServiceLimits,
   withEffectiveLimits,
 } from '@aeron/service-protocol/internal';
-import { Work } from '../machine/budgets.ts';
+import { WorkMeter } from '../machine/budgets.ts';
 import { CallerQuotas } from '../machine/caller-quotas.ts';
 import { IdempotencyKeys, keyRecordOf, MAX_DROPS_PER_STEP } from '../machine/idempotency-keys.ts';
 import { QUEUE_OVERHEAD, RecordQueue, type StoredRecord } from '../machine/record-queue.ts';
@@ -118,7 +118,7 @@ export class ServiceState {
     timeAheadUntilMs: null as number | null,
     wallStepMs: 0,
   };
-  readonly work = new Work();
+  readonly work = new WorkMeter();
   /** The user's tables. A migration replaces the whole store. */
   tables = new TableStore(this.work);
   readonly clients = new RegisteredClients(this.work);
@@ -272,7 +272,7 @@ type StoredCaller = readonly [
 
 class RegisteredClients {
   readonly quotas = new CallerQuotas();
-  readonly #work: Work;
+  readonly #work: WorkMeter;
   /** Ordered by last activity, the least recently active client first. */
   readonly #clients = new Map<number, RegisteredClient>();
   /**
@@ -282,7 +282,7 @@ class RegisteredClients {
   /** The most recently active client, which need not be moved to the end of the order again. */
   #lastActive: RegisteredClient | undefined;
 
-  constructor(work: Work) {
+  constructor(work: WorkMeter) {
     this.#work = work;
   }
 

@@ -11,7 +11,7 @@ import {
   type TableKey,
   type TableSpecs,
 } from '@aeron/service-protocol/internal';
-import { LOOKUP_WORK, Rejection, rejection, type Work, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
+import { LOOKUP_WORK, Rejection, rejection, type WorkMeter, WRITE_WORK, workOfBytes } from '../machine/budgets.ts';
 import type { RowLoader, Section } from '../machine/sections.ts';
 import { type Entry, Index, OrderedMap } from './ordered-map.ts';
 
@@ -37,7 +37,7 @@ interface Change {
 }
 
 export class TableStore {
-  readonly work: Work;
+  readonly work: WorkMeter;
   /** The hash of all changes since `begin`. */
   hash = 0;
   /** The heap size of all rows, in bytes. */
@@ -48,7 +48,7 @@ export class TableStore {
   #changeCount = 0;
   #isOpen = false;
 
-  constructor(work: Work) {
+  constructor(work: WorkMeter) {
     this.work = work;
   }
 

@@ -150,13 +150,13 @@ export class RecordedHashes {
   /** The position up to which the replay's results are verified. */
   verifiedPosition: number;
   /** The hash of the results that the member stored last. A backup has none. */
-  readonly #recorded: ReturnType<typeof newestRecord>;
+  readonly #storedRecord: ReturnType<typeof newestRecord>;
   readonly #snapshots: ReadonlyMap<number, ReplayStart>;
 
   constructor(files: Files, { clusterDirectory, starts }: StoredLog, start: ReplayStart) {
     this.verifiedPosition = start.logPosition;
     const path = `${clusterDirectory}/${RESULTS_FILE_NAME}`;
-    this.#recorded =
+    this.#storedRecord =
       clusterDirectory !== undefined && files.kind(path) === 'file'
         ? newestRecord(new DataView(new Uint8Array(files.read(path)).buffer), path)
         : undefined;
@@ -167,7 +167,9 @@ export class RecordedHashes {
   async check({ cluster: { logPosition, time }, state }: ReplayedService): Promise<HashMismatch | undefined> {
     const snapshot = this.#snapshots.get(logPosition);
     const recorded =
-      this.#recorded?.logPosition === logPosition && this.#recorded.time === time ? this.#recorded : undefined;
+      this.#storedRecord?.logPosition === logPosition && this.#storedRecord.time === time
+        ? this.#storedRecord
+        : undefined;
     const hash = snapshot === undefined ? recorded?.hash : await resultHashOf(snapshot);
     if (hash !== undefined && hash !== state.scalars.resultHash) {
       const range = `fromPosition=${this.verifiedPosition} toPosition=${logPosition}`;

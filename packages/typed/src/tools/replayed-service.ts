@@ -123,7 +123,7 @@ export class ReplayedService {
     markRejected: (): void => undefined,
     continueEntry: (steps: Iterator<unknown>): void => void Array.from({ [Symbol.iterator]: () => steps }),
   } satisfies Partial<Cluster>;
-  readonly #call: ClusterToolContext;
+  readonly #toolContext: ClusterToolContext;
   readonly #random = new ClusterRandom();
   readonly #sessions = new Map<number, ClientSession>();
   readonly #skipPositions: ReadonlySet<number>;
@@ -156,7 +156,7 @@ export class ReplayedService {
   constructor(call: ClusterToolContext, directory: string) {
     const { platform, properties } = call;
     const sources = { properties, environment: platform.host.environment };
-    this.#call = call;
+    this.#toolContext = call;
     this.files = new ReplayedFiles(platform.files, `${directory}/service-files`);
     this.cluster.files = this.files.api;
     const config = resolveSettings(containerSettings, sources);
@@ -182,7 +182,7 @@ export class ReplayedService {
       this.files.begin(filesDirectory, this.#listedFiles, readFile);
       await loadState(state, body, newest, cluster as unknown as Cluster);
     }
-    const nothing = (): void => undefined;
+    const noop = (): void => undefined;
     const run = (call: Call, execute: () => Execution): Execution => {
       const execution = execute();
       const { resultHash } = state.scalars;
@@ -198,9 +198,9 @@ export class ReplayedService {
     const listener: RequestListener = {
       run,
       runTopicQuery: (_, respond) => respond(),
-      onSwitch: nothing,
-      onChange: nothing,
-      onEntryEnd: nothing,
+      onSwitch: noop,
+      onChange: noop,
+      onEntryEnd: noop,
     };
     this.#requests = new Requests(cluster as unknown as Cluster, state, newest, listener);
     return this;
@@ -208,7 +208,7 @@ export class ReplayedService {
 
   /** Applies an entry. @returns its commands and timers. @throws AgentTerminationError if a version is missing. */
   async apply(entry: StoredMessage): Promise<PastCall[]> {
-    const { platform, signal } = this.#call;
+    const { platform, signal } = this.#toolContext;
     this.#calls = [];
     this.cluster.logPosition = entry.position;
     checkMessageNotNewer(CLUSTER_SCHEMA, entry.buffer, entry.offset, entry.length);

@@ -11,7 +11,7 @@ import { CallError, MAX_LIST_LENGTH, requiredHeap } from '@aeron/service-protoco
 import { Calls, setLimit } from '@aeron/thin-client/internal';
 import { transportOf } from '../client/open-client.ts';
 
-const SHORT_TERM = 'term-length=64k';
+const SMALL_TERM_PARAMETER = 'term-length=64k';
 
 export function setServiceLimit(
   context: ClusterToolContext,
@@ -65,10 +65,10 @@ function withService(
         platform,
         signal,
         clientName: 'aeron-typed',
-        ingressChannel: `aeron:udp?${SHORT_TERM}`,
+        ingressChannel: `aeron:udp?${SMALL_TERM_PARAMETER}`,
         ingressStreamId: node.header.ingressStreamId,
         ingressEndpoints: members.map(({ memberId, ingressEndpoint }) => `${memberId}=${ingressEndpoint}`).join(),
-        egressChannel: `aeron:udp?endpoint=${self.ingressEndpoint.replace(/(?<=:)\d+$/, '0')}|${SHORT_TERM}`,
+        egressChannel: `aeron:udp?endpoint=${self.ingressEndpoint.replace(/(?<=:)\d+$/, '0')}|${SMALL_TERM_PARAMETER}`,
       });
       const nowMs = () => platform.clock.nanoTime() / NS_PER_MS;
       const calls = new Calls(transportOf(client, { nowMs, batchLength: MAX_LIST_LENGTH }));

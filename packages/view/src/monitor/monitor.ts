@@ -131,7 +131,7 @@ const AVERAGE_OVER_MS = 15_000;
 /** The maximum number of series that are kept. Each takes about 2.5 KiB. */
 const SERIES_MAX = 12_000;
 
-interface Row {
+interface SampleRow {
   readonly timeMs: number;
   /** The value of each series, indexed by its column. NaN where a series has no value. */
   readonly values: Float32Array;
@@ -144,8 +144,8 @@ export class TimeSeries {
    */
   readonly #series = new Map<string, { readonly column: number; readonly sinceMs: number; lastMs: number }>();
   readonly #freeColumns: number[] = [];
-  readonly #samples: Row[] = [];
-  #averages: Row[] = [];
+  readonly #samples: SampleRow[] = [];
+  #averages: SampleRow[] = [];
 
   /**
    * Adds one sample.
@@ -234,7 +234,7 @@ type OpenSpan = Span & { toMs: number };
 
 export class Timeline {
   #spans: Span[] = [];
-  #open = new Map<string, OpenSpan>();
+  #openSpans = new Map<string, OpenSpan>();
 
   get spans(): readonly Span[] {
     return this.#spans;
@@ -247,7 +247,7 @@ export class Timeline {
         const { clusterId, memberId, termId } = member;
         const key = `${driver.id} ${clusterKey} ${memberId}`;
         const phase = phaseOf(driver, member);
-        let span = this.#open.get(key);
+        let span = this.#openSpans.get(key);
         if (
           span !== undefined &&
           timeMs - span.toMs > UNOBSERVED_MS &&
@@ -270,7 +270,7 @@ export class Timeline {
         open.set(key, span);
       }
     }
-    this.#open = open;
+    this.#openSpans = open;
     this.#spans = this.#spans.filter(({ toMs }) => timeMs - toMs <= HOUR_MS).slice(-SPANS_MAX);
   }
 }

@@ -28,8 +28,8 @@ export class ArchiveRequestQueue {
   readonly #maxAttempts: number;
   /** Keyed by correlation id. */
   readonly #entries: PendingCalls<Entry>;
-  readonly #unsent = new Set<Entry>();
-  /** Listings that wait for `#listing` to end. They precede every request in `#unsent`. */
+  readonly #unsentEntries = new Set<Entry>();
+  /** Listings that wait for `#listing` to end. They precede every request in `#unsentEntries`. */
   readonly #deferredListings = new Set<Entry>();
   /** The listing that the archive is working on. */
   #listing: Entry | undefined;
@@ -51,7 +51,7 @@ export class ArchiveRequestQueue {
 
   /** The time by which `send` or `expire` must be called even if nothing wakes the thread. */
   get nextPollNs(): number {
-    if (this.#unsent.size > 0 || (this.#deferredListings.size > 0 && this.#listing === undefined)) {
+    if (this.#unsentEntries.size > 0 || (this.#deferredListings.size > 0 && this.#listing === undefined)) {
       return RETRY_SOON;
     }
     return this.#entries.nextDeadlineNs;
@@ -74,7 +74,7 @@ export class ArchiveRequestQueue {
       isSent: false,
     };
     this.#entries.add(entry);
-    this.#unsent.add(entry);
+    this.#unsentEntries.add(entry);
   }
 
   /** Finds the pending request with this correlation id. */
@@ -116,19 +116,19 @@ export class ArchiveRequestQueue {
     if (this.#listing === undefined && this.#deferredListings.size > 0) {
       return this.#deferredListings.values().next().value;
     }
-    while (this.#unsent.size > 0) {
-      const entry = this.#unsent.values().next().value as Entry;
+    while (this.#unsentEntries.size > 0) {
+      const entry = this.#unsentEntries.values().next().value as Entry;
       if (this.#listing === undefined || entry.remainingCount === undefined) {
         return entry;
       }
-      this.#unsent.delete(entry);
+      this.#unsentEntries.delete(entry);
       this.#deferredListings.add(entry);
     }
     return undefined;
   }
 
   #dequeue(entry: Entry): void {
-    this.#unsent.delete(entry);
+    this.#unsentEntries.delete(entry);
     this.#deferredListings.delete(entry);
   }
 

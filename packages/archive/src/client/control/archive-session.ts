@@ -171,7 +171,7 @@ export class ArchiveSession {
       this.#requestObservers.set(correlationId, options);
     }
     if (this.#state !== 'CONNECTED') {
-      request.fail(this.#disconnected(request));
+      request.fail(this.#disconnectedError(request));
     } else if (this.archiveVersion < requiredVersion(name, fields)) {
       emulateForLegacyArchive(this, request, fields, options.timeoutNs);
     } else if (remainingCount === 0) {
@@ -225,7 +225,7 @@ export class ArchiveSession {
     for (const observer of this.#requestObservers.values()) {
       observer.onDisconnected?.();
     }
-    this.#pending.failAll((request) => this.#disconnected(request));
+    this.#pending.failAll((request) => this.#disconnectedError(request));
     this.listener.onDisconnected?.();
   }
 
@@ -238,7 +238,7 @@ export class ArchiveSession {
       this.proxy.offer('CloseSessionRequest', {});
     }
     this.#state = 'CLOSED';
-    this.#pending.failAll((request) => this.#disconnected(request));
+    this.#pending.failAll((request) => this.#disconnectedError(request));
     this.proxy.publication.close();
     this.#stream.subscription.close();
   }
@@ -319,7 +319,7 @@ export class ArchiveSession {
     }
   }
 
-  #disconnected({ operation }: ArchiveRequest<unknown>): AeronError {
+  #disconnectedError({ operation }: ArchiveRequest<unknown>): AeronError {
     const { controlRequestChannel } = this.config.settings;
     const details = withFields`controlRequestChannel=${controlRequestChannel} controlSessionId=${this.controlSessionId}`;
     const cause = this.aeron.closeReason;

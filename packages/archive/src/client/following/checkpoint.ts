@@ -40,7 +40,7 @@ export interface Checkpoint {
   readonly fingerprint: Fingerprint;
 }
 
-const CHECKPOINT = storedCodec<Checkpoint>({
+const CHECKPOINT_CODEC = storedCodec<Checkpoint>({
   recordingId: 'recordingId',
   streamId: 'streamId',
   initialTermId: 'initialTermId',
@@ -104,7 +104,7 @@ export class CheckpointFile {
     }
     const content = this.#files.read(this.path);
     return (
-      CHECKPOINT.decode(decodeVersionedJson(FORMATS.checkpoint, content, this.path)) ??
+      CHECKPOINT_CODEC.decode(decodeVersionedJson(FORMATS.checkpoint, content, this.path)) ??
       new TextDecoder().decode(content)
     );
   }
@@ -115,7 +115,7 @@ export class CheckpointFile {
       return;
     }
     this.#createDirectory();
-    const content = encodeVersionedJson(FORMATS.checkpoint, CHECKPOINT.encode(checkpoint));
+    const content = encodeVersionedJson(FORMATS.checkpoint, CHECKPOINT_CODEC.encode(checkpoint));
     for (const sync of replaceFileInBackground(this.#files, this.path, content)) {
       await this.#awaitSync(sync);
     }
@@ -143,19 +143,19 @@ export class CheckpointFile {
  * Limits concurrent saves. Each save blocks the thread briefly, so the saves of many consumers could starve reading.
  */
 export class SaveQueue {
-  readonly #waiting: (() => void)[] = [];
+  readonly #queuedSaves: (() => void)[] = [];
   #runningCount = 0;
 
   async run(save: () => Promise<void>): Promise<void> {
     if (this.#runningCount < MAX_CONCURRENT_SAVES) {
       this.#runningCount++;
     } else {
-      await new Promise<void>((resolve) => this.#waiting.push(resolve));
+      await new Promise<void>((resolve) => this.#queuedSaves.push(resolve));
     }
     try {
       await save();
     } finally {
-      const startNext = this.#waiting.shift();
+      const startNext = this.#queuedSaves.shift();
       if (startNext === undefined) {
         this.#runningCount--;
       } else {

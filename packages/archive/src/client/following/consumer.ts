@@ -38,7 +38,7 @@ import {
 const DEFAULT_DIRECTORY = 'aeron-consumers';
 const DEFAULT_SAVE_INTERVAL_MS = 1000;
 /** The fields that identify a recording, including its copies in other archives. */
-const IDENTITY = ['streamId', 'initialTermId', 'startTimestamp'] as const;
+const IDENTITY_FIELDS = ['streamId', 'initialTermId', 'startTimestamp'] as const;
 
 /** The options of `ArchiveClient.consume`. */
 export interface ConsumeOptions extends FollowListener, ReplayAddress {
@@ -100,7 +100,7 @@ export class Consumer implements AsyncIterable<Message> {
   /** Undefined until the loop starts. */
   #reading: { readonly start: Checkpoint; readonly stream: MessageStream } | undefined;
   /** The latest save; undefined before the first one. */
-  #saving: Promise<void> | undefined;
+  #savePromise: Promise<void> | undefined;
   #isSaveWaiting = false;
 
   /** @throws AeronError INVALID_ARGUMENT. @internal */
@@ -172,7 +172,7 @@ export class Consumer implements AsyncIterable<Message> {
       return await this.#newStart(descriptor);
     }
     const differences = joinMessages(
-      IDENTITY.filter((key) => stored[key] !== descriptor[key]).map(
+      IDENTITY_FIELDS.filter((key) => stored[key] !== descriptor[key]).map(
         (key) => withFields`${key}=${descriptor[key]} expected=${stored[key]}`,
       ),
     );
@@ -268,10 +268,10 @@ export class Consumer implements AsyncIterable<Message> {
         return this.#file.save(getCheckpoint());
       };
       const enqueue = (): Promise<void> => this.#saves.run(save);
-      const saved = this.#saving === undefined ? save() : this.#saving.then(enqueue, enqueue);
-      this.#saving = saved.catch((error) => onError(toError(error)));
+      const saved = this.#savePromise === undefined ? save() : this.#savePromise.then(enqueue, enqueue);
+      this.#savePromise = saved.catch((error) => onError(toError(error)));
     }
-    await this.#saving;
+    await this.#savePromise;
   }
 }
 

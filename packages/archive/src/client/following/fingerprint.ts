@@ -31,7 +31,7 @@ export interface Fingerprint {
 /** The fingerprint of a stream that is being read. Adding a short message to the current span allocates nothing. */
 export class RunningFingerprint {
   sessionId = 0;
-  #older: MessageSpan | undefined;
+  #previousSpan: MessageSpan | undefined;
   #start = 0;
   /** 0 before the first message. */
   #end = 0;
@@ -40,20 +40,20 @@ export class RunningFingerprint {
 
   constructor(stored?: Fingerprint) {
     this.sessionId = stored?.sessionId ?? 0;
-    this.#older = stored?.spans.at(-2);
+    this.#previousSpan = stored?.spans.at(-2);
     [this.#start, this.#end, this.#hash] = stored?.spans.at(-1) ?? [0, 0, 0];
     this.#blockEnd = Math.ceil(this.#end / BLOCK_LENGTH) * BLOCK_LENGTH;
   }
 
   get spans(): MessageSpan[] {
     const newest: MessageSpan[] = this.#end === 0 ? [] : [[this.#start, this.#end, this.#hash]];
-    return this.#older === undefined ? newest : [this.#older, ...newest];
+    return this.#previousSpan === undefined ? newest : [this.#previousSpan, ...newest];
   }
 
   /** Adds a message that ends at `end`. `readPosition` is the previous message's end, or where reading started. */
   add(image: Image, readPosition: number, end: number, messageHash: number): void {
     if (end > this.#blockEnd) {
-      this.#older = this.spans.at(-1);
+      this.#previousSpan = this.spans.at(-1);
       // The span starts at the previous message's end, or at the start of this message's term if that is later.
       this.#start = Math.max(this.#end || readPosition, end - 1 - ((end - 1) % image.termBufferLength));
       this.#hash = 0;
@@ -66,7 +66,7 @@ export class RunningFingerprint {
 
   copyFrom(other: RunningFingerprint): void {
     this.sessionId = other.sessionId;
-    this.#older = other.#older;
+    this.#previousSpan = other.#previousSpan;
     this.#start = other.#start;
     this.#end = other.#end;
     this.#hash = other.#hash;

@@ -34,7 +34,7 @@ const REASONS: { readonly [Code in ArchiveErrorCode]?: FollowFailure } = {
 };
 
 /** Transient rejections. */
-const TEMPORARY: readonly ArchiveErrorCode[] = ['MAX_REPLAYS', 'ACTIVE_LISTING'];
+const TRANSIENT_ERROR_CODES: readonly ArchiveErrorCode[] = ['MAX_REPLAYS', 'ACTIVE_LISTING'];
 
 /**
  * Reading a recording can't continue without a gap.
@@ -73,7 +73,7 @@ export function fatalFailure(error: unknown, advice?: string): FollowError | und
   if (error instanceof RegistrationError || isAeronError(error, 'INVALID_URI')) {
     return new FollowError('GENERIC', error.message, { cause: error });
   }
-  if (!(error instanceof ArchiveError) || TEMPORARY.includes(error.errorCode)) {
+  if (!(error instanceof ArchiveError) || TRANSIENT_ERROR_CODES.includes(error.errorCode)) {
     return undefined;
   }
   const reason = REASONS[error.errorCode];

@@ -22,7 +22,7 @@ import { openReplay } from '../replay/open-replay.ts';
 import type { Replay } from '../replay/replay.ts';
 import { compareSpans, isWithinFrame, type MessageSpan } from './fingerprint.ts';
 import { FollowError, fatalFailure } from './follow-error.ts';
-import { ACTIVE, FollowedRecording, type FollowOptions, pause } from './followed-recording.ts';
+import { ACTIVE_STOP_POSITION, FollowedRecording, type FollowOptions, pause } from './followed-recording.ts';
 import { type LiveChannel, LiveStream } from './live-stream.ts';
 import { type SplicedStream, skipTo } from './spliced-stream.ts';
 
@@ -158,7 +158,7 @@ export class RecordingFollower {
   #hasEnded({ stopPosition }: RecordingDescriptor): boolean {
     const { end } = this.#options;
     if (end === 'stopped') {
-      return stopPosition !== ACTIVE && !this.#needsReplay(stopPosition);
+      return stopPosition !== ACTIVE_STOP_POSITION && !this.#needsReplay(stopPosition);
     }
     return end !== undefined && this.#reachedPosition >= end;
   }
@@ -192,7 +192,7 @@ export class RecordingFollower {
     const isUnchanged =
       this.#lastCheck?.session === session &&
       previous?.sessionId === descriptor.sessionId &&
-      (previous.stopPosition === ACTIVE || previous.stopTimestamp === descriptor.stopTimestamp);
+      (previous.stopPosition === ACTIVE_STOP_POSITION || previous.stopTimestamp === descriptor.stopTimestamp);
     this.#lastCheck = isUnchanged || this.#spansIn(descriptor).length === 0 ? { session, descriptor } : undefined;
     if (!isUnchanged) {
       this.#replayedPosition = FROM_LIVE;

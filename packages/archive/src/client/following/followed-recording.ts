@@ -17,20 +17,20 @@ import type { ArchiveSession } from '../control/archive-session.ts';
 import { RecordedPosition } from '../control/recorded-position.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { FROM_START } from '../control/replay-params.ts';
-import { settled } from '../replay/open-replay.ts';
+import { awaitDone } from '../replay/open-replay.ts';
 import { FollowError, recordingNotFound, recordingRewritten } from './follow-error.ts';
 import type { LiveChannel } from './live-stream.ts';
 import type { SplicedStream } from './spliced-stream.ts';
 
 /** Stop position of an active recording. */
-export const ACTIVE = -1;
+export const ACTIVE_STOP_POSITION = -1;
 
 const QUERY_STATE = 'AWAIT_LIST_RECORDING_RESPONSE';
 type QueryTask<Result> = Task<Result, typeof QUERY_STATE>;
 
 const QUERY_INTERVAL_MS = 200;
 /** The time in which a connected publisher normally extends its recording. A longer wait is reported. */
-const EXTENSION_NS = 2_000_000_000;
+const EXPECTED_EXTENSION_DELAY_NS = 2_000_000_000;
 const REREAD_ADVICE = 'To continue, read the recording from its start, or from a time before the data was lost.';
 
 /** The recording to follow, and the range to read. */
@@ -86,7 +86,7 @@ export class FollowedRecording {
   /** @throws FollowError if the recording is gone, or is not the expected one. */
   *describe<Step extends string>(session: ArchiveSession, step: Step): Task<RecordingDescriptor, Step> {
     const { recordingId, live, advice } = this.#options;
-    const [descriptor] = (yield* settled(step, session.request('ListRecordingRequest', { recordingId }))).descriptors;
+    const [descriptor] = (yield* awaitDone(step, session.request('ListRecordingRequest', { recordingId }))).descriptors;
     if (descriptor === undefined) {
       throw recordingNotFound(recordingId, advice);
     }
@@ -158,7 +158,7 @@ export class FollowedRecording {
 
   *#queryExtent(session: ArchiveSession): QueryTask<Extent> {
     const descriptor = yield* this.describe(session, QUERY_STATE);
-    if (descriptor.stopPosition !== ACTIVE) {
+    if (descriptor.stopPosition !== ACTIVE_STOP_POSITION) {
       return { descriptor, endPosition: descriptor.stopPosition };
     }
     const recorded = new RecordedPosition(session, descriptor.recordingId);
@@ -173,7 +173,7 @@ export class FollowedRecording {
     let changedNs = clock.nanoTime();
     let isReported = false;
     for (let idleNs = 0; extent.endPosition < position && idleNs < this.#maxWaitNs(session, extent); ) {
-      if (idleNs >= EXTENSION_NS && !isReported) {
+      if (idleNs >= EXPECTED_EXTENSION_DELAY_NS && !isReported) {
         isReported = true;
         const text =
           'the recording ends too early, so the reader is waiting for the publisher to resend the missing messages';
@@ -192,9 +192,9 @@ export class FollowedRecording {
   }
 
   #maxWaitNs(session: ArchiveSession, { descriptor }: Extent): number {
-    const hasStoppedWithoutRestart = descriptor.stopPosition !== ACTIVE && session === this.#firstSession;
+    const hasStoppedWithoutRestart = descriptor.stopPosition !== ACTIVE_STOP_POSITION && session === this.#firstSession;
     return this.#options.isJavaCompatible && hasStoppedWithoutRestart
-      ? EXTENSION_NS
+      ? EXPECTED_EXTENSION_DELAY_NS
       : session.config.settings.reconnectTimeoutNs;
   }
 

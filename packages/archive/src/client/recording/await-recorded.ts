@@ -40,26 +40,26 @@ export function strongestLevel(session: ArchiveSession | undefined): DurabilityL
 }
 
 export function positionTimeoutError(
-  stage: DurabilityLevel,
+  durability: DurabilityLevel,
   recordingId: number,
   position: number,
   options: ArchiveWaitOptions,
 ): AeronError {
   const details = withFields`recordingId=${recordingId} position=${position} timeoutMs=${options.timeoutMs}`;
-  return new AeronError('TIMEOUT', withFields`not ${stage} in time: ${details}`);
+  return new AeronError('TIMEOUT', withFields`not ${durability} in time: ${details}`);
 }
 
 /** The waits of one control session for positions of one recording, at one `DurabilityLevel`. */
 export class QueriedRecording {
   readonly #client: ArchiveAccess;
   readonly #recordingId: number;
-  readonly #stage: DurabilityLevel;
+  readonly #durability: DurabilityLevel;
   readonly #onIdle: () => void;
   readonly #waiters: PendingCalls<Waiter>;
   /** The positions of the pending requests, oldest first and descending. */
   readonly #pendingPositions: number[] = [];
   /** Cancels the requests when no caller waits any more, so that they don't keep the process alive. */
-  readonly #idle = new AbortController();
+  readonly #idleAbortController = new AbortController();
   #session: ArchiveSession | undefined;
   readonly #backoffMs = new Backoff(INITIAL_BACKOFF_MS, MAX_BACKOFF_MS);
 
@@ -68,16 +68,17 @@ export class QueriedRecording {
     client: ArchiveAccess,
     session: ArchiveSession | undefined,
     recordingId: number,
-    stage: DurabilityLevel,
+    durability: DurabilityLevel,
     onIdle: () => void,
   ) {
     this.#client = client;
     this.#session = session;
     this.#recordingId = recordingId;
-    this.#stage = stage;
+    this.#durability = durability;
     this.#onIdle = onIdle;
     const { clock, scheduler } = client.config.platform;
-    const timeoutError = ({ position, options }: Waiter) => positionTimeoutError(stage, recordingId, position, options);
+    const timeoutError = ({ position, options }: Waiter) =>
+      positionTimeoutError(durability, recordingId, position, options);
     this.#waiters = new PendingCalls({ clock, scheduler, timeoutError, onRemoved: () => this.#cancelIfIdle() });
   }
 
@@ -105,7 +106,7 @@ export class QueriedRecording {
     if (this.#waiters.size === 0) {
       this.#onIdle();
       if (this.#pendingPositions.length > 0) {
-        this.#idle.abort();
+        this.#idleAbortController.abort();
       }
     }
   }
@@ -131,7 +132,7 @@ export class QueriedRecording {
     if (count > 0 && this.#waiters.size === count) {
       await this.#whileRequested(
         position,
-        delay(this.#client.config.platform.scheduler, this.#backoffMs.next(), this.#idle.signal),
+        delay(this.#client.config.platform.scheduler, this.#backoffMs.next(), this.#idleAbortController.signal),
       );
     } else {
       this.#backoffMs.reset();
@@ -189,17 +190,17 @@ export class QueriedRecording {
   async #query(position: number): Promise<PositionAck> {
     const client = this.#client;
     const recordingId = this.#recordingId;
-    const { signal } = this.#idle;
+    const { signal } = this.#idleAbortController;
     if (this.#isSessionLost) {
       throw new AeronError('ARCHIVE_DISCONNECTED', 'lost the connection to the archive');
     }
     if ((this.#session && supportBySession.get(this.#session)) ?? (await this.#probe())) {
       const timeoutMs = MAX_LONG_POLL_MS + client.config.settings.messageTimeoutNs / NS_PER_MS;
-      const fields = { recordingId, position, isDurable: this.#stage === 'durable' };
+      const fields = { recordingId, position, isDurable: this.#durability === 'durable' };
       return (await client.request('AwaitPositionRequest', fields, { signal, timeoutMs }))
         .descriptors[0] as PositionReport;
     }
-    if (this.#stage === 'durable') {
+    if (this.#durability === 'durable') {
       throw new AeronError('ARCHIVE', 'this request is only supported by an @aeron/archive server: awaitDurable');
     }
     const stopPosition = await client.getStopPosition(recordingId, { signal });
@@ -217,7 +218,7 @@ export class QueriedRecording {
   async #probe(): Promise<boolean> {
     const client = this.#client;
     const completed = new AbortController();
-    const signal = AbortSignal.any([completed.signal, this.#idle.signal]);
+    const signal = AbortSignal.any([completed.signal, this.#idleAbortController.signal]);
     const fields = { recordingId: this.#recordingId, position: 0, isDurable: false };
     try {
       const isSupported = await Promise.race([

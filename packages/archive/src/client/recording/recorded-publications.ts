@@ -61,12 +61,12 @@ export const AUTO_RECOVER_OPTIONS: OptionKinds<ArchiveWaitOptions & AutoRecoverO
   maxUnackedBytes: Expect.size(1),
 };
 const POSITION_WAIT_OPTIONS = { ...WAIT_OPTIONS, publication: Expect.object('a publication', 'sessionId') };
-const POSITION = Expect.integer(0, MAX_POSITION);
+const EXPECT_POSITION = Expect.integer(0, MAX_POSITION);
 
 /** Validates a wait. Rejects negative results of `offer`, which would otherwise count as recorded. */
 export function checkPositionWait(recordingId: number, position: number, options: PositionWaitOptions): void {
   checkArgument('recordingId', recordingId, Expect.safeInteger);
-  checkArgument('position', position, POSITION);
+  checkArgument('position', position, EXPECT_POSITION);
   checkOptions('options', options, POSITION_WAIT_OPTIONS);
 }
 
@@ -100,9 +100,9 @@ export class RecordedPublications {
   readonly #client: ArchiveAccess;
   readonly #waits: RecordedWaits;
   /** Keyed by recording id. A recording is in at most one of the two maps. */
-  readonly #last = new Map<number, Entry>();
+  readonly #lastEntries = new Map<number, Entry>();
   readonly #recovering = new Map<number, RecoveringPublication>();
-  readonly #durable = new WeakMap<object, DurableEntry>();
+  readonly #durableEntries = new WeakMap<object, DurableEntry>();
 
   constructor(client: ArchiveAccess, waits: RecordedWaits) {
     this.#client = client;
@@ -118,11 +118,11 @@ export class RecordedPublications {
     const added = await open();
     const { publication, recording } = added;
     const { recordingId } = recording;
-    evictEntries(this.#last, recordingId, (entry) => entry.publication.isClosed);
+    evictEntries(this.#lastEntries, recordingId, (entry) => entry.publication.isClosed);
     evictEntries(this.#recovering, recordingId, ({ hasEnded }) => hasEnded);
     if (autoRecover) {
-      const wait: PositionWait = (stage, position, options) =>
-        this.#waitAndVerify(stage, recordingId, position, options);
+      const wait: PositionWait = (durability, position, options) =>
+        this.#waitAndVerify(durability, recordingId, position, options);
       const recovering = new RecoveringPublication(this.#client, added, maxUnackedBytes, wait);
       this.#recovering.set(recordingId, recovering);
       return { publication: recovering, recording };
@@ -133,7 +133,7 @@ export class RecordedPublications {
       ackedPosition: recording.position,
       hasEnded: false,
     };
-    this.#last.set(recordingId, entry);
+    this.#lastEntries.set(recordingId, entry);
     void added.ended.then((end) => this.#onEnded(recordingId, entry, end));
     return { publication, recording };
   }
@@ -145,14 +145,14 @@ export class RecordedPublications {
 
   /** Closes the publications, because the closing client can no longer monitor their recordings. */
   close(): void {
-    for (const { publication } of this.#last.values()) {
+    for (const { publication } of this.#lastEntries.values()) {
       publication.close();
     }
   }
 
   /** The publications without `autoRecover` whose recordings have not been seen to end. */
   get watched(): WatchedPublication[] {
-    return [...this.#last]
+    return [...this.#lastEntries]
       .filter(([, { publication, hasEnded }]) => !hasEnded && !publication.isRevokeRequested)
       .map(([recordingId, entry]) => ({
         recordingId,
@@ -162,11 +162,16 @@ export class RecordedPublications {
   }
 
   /** @returns the acknowledged position. @throws AeronError ARCHIVE if another publication continued the recording. */
-  wait(stage: DurabilityLevel, recordingId: number, position: number, options: PositionWaitOptions): Promise<number> {
+  wait(
+    durability: DurabilityLevel,
+    recordingId: number,
+    position: number,
+    options: PositionWaitOptions,
+  ): Promise<number> {
     const publication = options.publication ?? this.#recovering.get(recordingId);
     return publication instanceof RecoveringPublication && publication.recordingId === recordingId
-      ? publication.awaitPosition(stage, position, options)
-      : this.#waitAndVerify(stage, recordingId, position, options);
+      ? publication.awaitPosition(durability, position, options)
+      : this.#waitAndVerify(durability, recordingId, position, options);
   }
 
   #onEnded(recordingId: number, entry: Entry, end: RecordingEnd): void {
@@ -181,18 +186,18 @@ export class RecordedPublications {
   }
 
   async #waitAndVerify(
-    stage: DurabilityLevel,
+    durability: DurabilityLevel,
     recordingId: number,
     position: number,
     options: PositionWaitOptions,
   ): Promise<number> {
-    const last = this.#last.get(recordingId);
+    const last = this.#lastEntries.get(recordingId);
     const { publication = last?.publication } = options;
-    const durable = publication && this.#durable.get(publication);
+    const durable = publication && this.#durableEntries.get(publication);
     if (durable?.recordingId === recordingId && position <= durable.position) {
       return await this.#recheckDurable(durable, position, options);
     }
-    const ack = await this.#waits.wait(stage, recordingId, position, pickWaitOptions(options));
+    const ack = await this.#waits.wait(durability, recordingId, position, pickWaitOptions(options));
     const ackSessionId = typeof ack === 'number' ? undefined : ack.sessionId;
     if (publication !== undefined && ackSessionId !== undefined) {
       this.#checkIsLast(recordingId, publication, ackSessionId);
@@ -207,10 +212,10 @@ export class RecordedPublications {
     if (last !== undefined && last.publication === publication) {
       last.ackedPosition = Math.max(last.ackedPosition, ackedPosition);
     }
-    if (stage === 'durable' && typeof ack !== 'number' && last && last.publication === publication) {
+    if (durability === 'durable' && typeof ack !== 'number' && last && last.publication === publication) {
       const { sessionId } = last.publication;
-      const highest = Math.max(ackedPosition, this.#durable.get(last.publication)?.position ?? 0);
-      this.#durable.set(last.publication, {
+      const highest = Math.max(ackedPosition, this.#durableEntries.get(last.publication)?.position ?? 0);
+      this.#durableEntries.set(last.publication, {
         recordingId,
         sessionId,
         position: highest,
@@ -259,7 +264,7 @@ export class RecordedPublications {
     if (recovering !== undefined) {
       return recovering.isConnected && recovering.sessionId === publication.sessionId;
     }
-    const last = this.#last.get(recordingId);
+    const last = this.#lastEntries.get(recordingId);
     return (
       last?.publication === publication &&
       last.session === this.#client.session &&

@@ -30,11 +30,11 @@ export class RecordedWaits {
   }
 
   /**
-   * Waits until a recording is recorded or durable up to `position`, depending on `stage`.
+   * Waits until a recording is recorded or durable up to `position`, depending on `durability`.
    * @returns the position in the recording's counter, or the archive's response if the archive had to be queried.
    */
   wait(
-    stage: DurabilityLevel,
+    durability: DurabilityLevel,
     recordingId: number,
     position: number,
     options: ArchiveWaitOptions,
@@ -44,10 +44,11 @@ export class RecordedWaits {
       this.#queriedRecordings = new Map();
       this.#session = this.#client.session;
     }
-    const recording = stage === 'recorded' ? (this.#recordings.get(recordingId) ?? this.#find(recordingId)) : undefined;
+    const recording =
+      durability === 'recorded' ? (this.#recordings.get(recordingId) ?? this.#find(recordingId)) : undefined;
     // Queries the archive if there is no counter, or if the position is negative or NaN, which cannot be sorted.
     if (recording === undefined || !(position >= 0)) {
-      return this.#sendRequest(stage, recordingId, position, options);
+      return this.#sendRequest(durability, recordingId, position, options);
     }
     this.isAwaited = true;
     this.#pollSoon();
@@ -78,7 +79,7 @@ export class RecordedWaits {
   }
 
   #sendRequest(
-    stage: DurabilityLevel,
+    durability: DurabilityLevel,
     recordingId: number,
     position: number,
     options: ArchiveWaitOptions,
@@ -87,10 +88,10 @@ export class RecordedWaits {
       return Promise.reject(options.signal.reason);
     }
     const queriedRecordings = this.#queriedRecordings;
-    const key = `${stage} ${recordingId}`;
+    const key = `${durability} ${recordingId}`;
     const recording =
       queriedRecordings.get(key) ??
-      new QueriedRecording(this.#client, this.#session, recordingId, stage, () => queriedRecordings.delete(key));
+      new QueriedRecording(this.#client, this.#session, recordingId, durability, () => queriedRecordings.delete(key));
     queriedRecordings.set(key, recording);
     return recording.wait(position, options);
   }

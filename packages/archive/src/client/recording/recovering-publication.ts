@@ -65,7 +65,7 @@ const NEVER = Number.POSITIVE_INFINITY;
 
 /** Waits for a recorded position. Fails if a different publication has extended the recording. */
 export type PositionWait = (
-  stage: DurabilityLevel,
+  durability: DurabilityLevel,
   position: number,
   options: ArchiveWaitOptions & { readonly publication: ExclusivePublication },
 ) => Promise<number>;
@@ -93,7 +93,7 @@ export class RecoveringPublication {
   readonly #claims: OpenClaims;
   readonly #offers: OfferQueue;
   readonly #text = new MessageEncoder();
-  readonly #acked: AckedPositions;
+  readonly #ackedPositions: AckedPositions;
   readonly #sessionIds: Set<number>;
   readonly #previous: InterruptedStream['previous'];
   /** Fires when the publication has failed, or is closed and has nothing unacknowledged. */
@@ -103,7 +103,7 @@ export class RecoveringPublication {
   #isRecorded = true;
   #position: number;
   /** The archive's subscription for the publication that it recorded last. */
-  #recorded: { readonly sessionId: number; readonly subscriptionId: number } | undefined;
+  #lastSubscription: { readonly sessionId: number; readonly subscriptionId: number } | undefined;
   /** An offer that passes this position calls `#scheduleAckRequest`. It is NEVER while a request is pending. */
   #ackTriggerPosition: number;
   #ackTimer: unknown;
@@ -130,7 +130,7 @@ export class RecoveringPublication {
     this.#sessionIds = new Set([publication.sessionId]);
     this.#previous = { sessionId: first.previousSessionId, stopPosition: recording.position };
     this.#publication = publication;
-    this.#acked = new AckedPositions(recording.position);
+    this.#ackedPositions = new AckedPositions(recording.position);
     this.#position = this.#ackTriggerPosition = recording.position;
     this.#watch(first);
   }
@@ -147,7 +147,7 @@ export class RecoveringPublication {
 
   /** The messages up to this position are durable. With a Java archive, they are recorded. */
   get ackedPosition(): number {
-    return this.#acked.position;
+    return this.#ackedPositions.position;
   }
 
   /** Whether the stream is being recorded, as far as this client knows. */
@@ -235,7 +235,7 @@ export class RecoveringPublication {
       checkPayloadLength(this, length);
       return offerError;
     }
-    return this.#advance(this.#claims.tryClaim(this.#publication, this.#position, length, claim));
+    return this.#updatePosition(this.#claims.tryClaim(this.#publication, this.#position, length, claim));
   }
 
   /**
@@ -254,7 +254,7 @@ export class RecoveringPublication {
   close(): void {
     this.#isClosed = true;
     this.#offers.close();
-    if (this.#offers.failure !== undefined || this.#acked.position === this.#position) {
+    if (this.#offers.failure !== undefined || this.#ackedPositions.position === this.#position) {
       this.#isRecorded = false;
       this.#cancelTimer();
       this.#publication.close();
@@ -288,20 +288,20 @@ export class RecoveringPublication {
   }
 
   /** @internal Waits for a position, however often the recording is interrupted meanwhile. */
-  async awaitPosition(stage: DurabilityLevel, position: number, options: ArchiveWaitOptions): Promise<number> {
+  async awaitPosition(durability: DurabilityLevel, position: number, options: ArchiveWaitOptions): Promise<number> {
     const deadlineNs = this.#nowNs + (toMilliseconds('timeoutMs', options.timeoutMs) ?? NEVER) * NS_PER_MS;
     const limits = () => ({ signal: options.signal, timeoutMs: Math.max(deadlineNs - this.#nowNs, 0) / NS_PER_MS });
-    const isConfirmed = (): boolean => position <= this.#acked.settled[stage];
+    const isConfirmed = (): boolean => position <= this.#ackedPositions.settled[durability];
     const canContinue = (): true | undefined => this.#isRecorded || this.hasEnded || isConfirmed() || undefined;
     options.signal?.throwIfAborted();
     for (;;) {
       while (!canContinue()) {
         await this.#client.until(canContinue, limits(), () =>
-          positionTimeoutError(stage, this.recordingId, position, options),
+          positionTimeoutError(durability, this.recordingId, position, options),
         );
       }
       if (isConfirmed()) {
-        return this.#acked.settled[stage];
+        return this.#ackedPositions.settled[durability];
       }
       if (this.#offers.failure !== undefined) {
         throw this.#offers.failure;
@@ -309,10 +309,10 @@ export class RecoveringPublication {
       const publication = this.#publication;
       const { hasEnded } = this;
       try {
-        return await this.#waitOn(publication, stage, position, limits());
+        return await this.#waitOn(publication, durability, position, limits());
       } catch (error) {
         if (isConfirmed()) {
-          return this.#acked.settled[stage];
+          return this.#ackedPositions.settled[durability];
         }
         const isOver = hasEnded || options.signal?.aborted || this.#nowNs >= deadlineNs;
         const isArchiveGone = isAeronError(error, 'ARCHIVE_DISCONNECTED') || isAeronError(error, 'TIMEOUT');
@@ -333,7 +333,7 @@ export class RecoveringPublication {
     if (this.#isClosed || !this.#isRecorded) {
       return this.#isClosed ? CLOSED : NOT_CONNECTED;
     }
-    return this.#position - this.#acked.position < this.#maxUnackedBytes ? 0 : BACK_PRESSURED;
+    return this.#position - this.#ackedPositions.position < this.#maxUnackedBytes ? 0 : BACK_PRESSURED;
   }
 
   #offerAnyForm(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
@@ -362,7 +362,7 @@ export class RecoveringPublication {
     if (result > 0) {
       this.#messages.add(source, offset, length, result);
     }
-    return this.#advance(result);
+    return this.#updatePosition(result);
   }
 
   /** Retains the first `count` messages from `from` on. @returns the result for the application. */
@@ -388,7 +388,7 @@ export class RecoveringPublication {
   }
 
   /** Updates the position after an offer or a claim. @returns the result for the application. */
-  #advance(result: number): number {
+  #updatePosition(result: number): number {
     if (result < 0) {
       return this.#syncPosition(result);
     }
@@ -413,12 +413,12 @@ export class RecoveringPublication {
 
   /** The position beyond which an ack is requested immediately, without waiting for the interval. */
   get #duePosition(): number {
-    return this.#acked.position + Math.ceil(this.#maxUnackedBytes * ACK_FRACTION);
+    return this.#ackedPositions.position + Math.ceil(this.#maxUnackedBytes * ACK_FRACTION);
   }
 
   #scheduleAckRequest(): void {
     const duePosition = this.#duePosition;
-    if (this.#position === this.#acked.position) {
+    if (this.#position === this.#ackedPositions.position) {
       this.#ackTriggerPosition = this.#position;
     } else if (this.#position > duePosition || this.#ackTimer !== undefined) {
       void this.#requestAck();
@@ -439,19 +439,19 @@ export class RecoveringPublication {
   async #requestAck(): Promise<void> {
     const publication = this.#publication;
     const { session } = this.#client;
-    const stage = strongestLevel(session);
+    const durability = strongestLevel(session);
     this.#cancelTimer();
     this.#ackTriggerPosition = NEVER;
     try {
       // Requests an ack only up to `#duePosition`, so that the archive can sync even while it lags behind a fast
       // stream.
       const position = Math.min(this.#position, this.#duePosition);
-      await this.#waitOn(publication, stage, position, { signal: this.#end.signal });
+      await this.#waitOn(publication, durability, position, { signal: this.#end.signal });
       if (!publication.isClosed) {
         this.#onAcked();
       }
     } catch (error) {
-      if (stage === strongestLevel(session) || publication.isClosed) {
+      if (durability === strongestLevel(session) || publication.isClosed) {
         this.#interrupt(publication, toError(error));
       } else {
         await this.#requestAck(); // The first wait showed that this archive reports no durable positions.
@@ -461,18 +461,18 @@ export class RecoveringPublication {
 
   async #waitOn(
     publication: ExclusivePublication,
-    stage: DurabilityLevel,
+    durability: DurabilityLevel,
     position: number,
     options: ArchiveWaitOptions,
   ): Promise<number> {
-    const ackedPosition = await this.#wait(stage, position, { ...options, publication });
+    const ackedPosition = await this.#wait(durability, position, { ...options, publication });
     if (ackedPosition > this.#claims.unsentPosition) {
       const error = new AeronError('ARCHIVE', withFields`${PADDED_CLAIM}: position=${this.#claims.unsentPosition}`);
       this.#interrupt(publication, error);
       throw error;
     }
-    const response = { stage, position: ackedPosition, strongestLevel: strongestLevel(this.#client.session) };
-    if (this.#acked.onAck({ ...response, isInterrupted: publication.isClosed })) {
+    const response = { durability, position: ackedPosition, strongestLevel: strongestLevel(this.#client.session) };
+    if (this.#ackedPositions.onAck({ ...response, isInterrupted: publication.isClosed })) {
       this.#deadlineNs = NEVER;
       this.#messages.release(ackedPosition);
     }
@@ -489,7 +489,7 @@ export class RecoveringPublication {
   }
 
   #watch({ publication, recording, ended }: AddedPublication): void {
-    this.#recorded = { sessionId: publication.sessionId, subscriptionId: recording.subscriptionId };
+    this.#lastSubscription = { sessionId: publication.sessionId, subscriptionId: recording.subscriptionId };
     void ended.then(({ cause }) => this.#interrupt(publication, cause));
   }
 
@@ -552,7 +552,7 @@ export class RecoveringPublication {
     const conflict = findConflict(this.#interruptedStream, descriptor);
     if (conflict !== undefined) {
       const isSameRecording = descriptor.initialTermId === this.#publication.initialTermId;
-      this.#acked.onLostAfter(isSameRecording ? descriptor.stopPosition : -1);
+      this.#ackedPositions.onLostAfter(isSameRecording ? descriptor.stopPosition : -1);
       return this.#fail(new AeronError('ARCHIVE', withFields`${conflict}: stopPosition=${descriptor.stopPosition}`));
     }
     this.#claims.discardLate();
@@ -579,7 +579,7 @@ export class RecoveringPublication {
   async #stopOwnRecording(): Promise<void> {
     const limits = { signal: this.#end.signal, timeoutMs: this.#remainingMs() };
     const { sessionId, stopPosition = 0 } = (await this.#client.listRecording(this.recordingId, limits)) ?? {};
-    const recorded = this.#recorded;
+    const recorded = this.#lastSubscription;
     if (recorded !== undefined && sessionId === recorded.sessionId && stopPosition < 0) {
       await this.#client.tryStopRecording(recorded.subscriptionId, limits).catch((error) => {
         // A rejection is harmless, because the recording also ends when its image times out.
@@ -603,7 +603,7 @@ export class RecoveringPublication {
 
   #fail(cause: Error): void {
     if (!this.hasEnded) {
-      const failure = notRecordedError(this.recordingId, this.#acked.position, this.#position, cause);
+      const failure = notRecordedError(this.recordingId, this.#ackedPositions.position, this.#position, cause);
       this.#offers.failure = failure;
       this.#abandon(this.#publication, failure);
       this.close();

@@ -14,7 +14,12 @@ describe('a response about position 128', () => {
     'that is %s, from an archive that acknowledges up to %s, interrupted: %s',
     (stage, strongestStage, isInterrupted, expected) => {
       const confirmed = new AckedPositions(64);
-      const isReleased = confirmed.onAck({ stage, position: 128, strongestLevel: strongestStage, isInterrupted });
+      const isReleased = confirmed.onAck({
+        durability: stage,
+        position: 128,
+        strongestLevel: strongestStage,
+        isInterrupted,
+      });
       expect([confirmed.position, confirmed.settled.recorded, confirmed.settled.durable, isReleased]).toEqual(expected);
     },
   );
@@ -22,7 +27,7 @@ describe('a response about position 128', () => {
   it('is revoked by a loss, but not by a later response', () => {
     const confirmed = new AckedPositions(0);
     for (const position of [128, 64]) {
-      confirmed.onAck({ stage: 'durable', position, strongestLevel: 'durable', isInterrupted: false });
+      confirmed.onAck({ durability: 'durable', position, strongestLevel: 'durable', isInterrupted: false });
     }
     confirmed.onLostAfter(192);
     expect(confirmed).toMatchObject({ position: 128, settled: { recorded: 128, durable: 128 } });

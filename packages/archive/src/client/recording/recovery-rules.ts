@@ -8,7 +8,7 @@ export const PADDED_CLAIM =
 
 /** An archive's response to a wait for a position. */
 interface AckResult {
-  readonly stage: DurabilityLevel;
+  readonly durability: DurabilityLevel;
   readonly position: number;
   /** The strongest durability level that this archive acknowledges. */
   readonly strongestLevel: DurabilityLevel;
@@ -31,11 +31,11 @@ export class AckedPositions {
    * `recorded`. Such an ack therefore counts only if the archive does not support `durable` and the recording was not
    * interrupted.
    */
-  onAck({ stage, position, strongestLevel, isInterrupted }: AckResult): boolean {
-    const isCurrent = !isInterrupted && stage === strongestLevel;
-    if (isCurrent || stage === 'durable') {
+  onAck({ durability, position, strongestLevel, isInterrupted }: AckResult): boolean {
+    const isCurrent = !isInterrupted && durability === strongestLevel;
+    if (isCurrent || durability === 'durable') {
       this.position = Math.max(this.position, position);
-      this.settled[stage] = Math.max(this.settled[stage], position);
+      this.settled[durability] = Math.max(this.settled[durability], position);
       this.settled.recorded = Math.max(this.settled.recorded, position);
     }
     return isCurrent;

@@ -29,7 +29,7 @@ const BYTES_OFFSET = 16;
 const PAYLOAD = 0;
 const FRAME = 1;
 /** Up to this length, a loop copies or clears memory faster than a native call. */
-const SHORT_LENGTH = 512;
+const MAX_LOOP_BYTES = 512;
 
 interface FullChunk {
   readonly buffer: AtomicBuffer;
@@ -50,7 +50,7 @@ export class UnackedMessages {
   #lastOffset = 0;
   /** Oldest first. */
   readonly #fullChunks: FullChunk[] = [];
-  readonly #spare: AtomicBuffer[] = [];
+  readonly #spareBuffers: AtomicBuffer[] = [];
   #releasedPosition = 0;
 
   constructor(startPosition: number) {
@@ -60,7 +60,7 @@ export class UnackedMessages {
   /** Copies a message. The caller has checked the range. */
   add(source: AtomicBuffer | Uint8Array, offset: number, length: number, endPosition: number): void {
     const bytesOffset = this.#addEntry(PAYLOAD, length, endPosition);
-    if (source instanceof AtomicBuffer && length <= SHORT_LENGTH && (offset & 7) === 0 && source.wordCapacity > 0) {
+    if (source instanceof AtomicBuffer && length <= MAX_LOOP_BYTES && (offset & 7) === 0 && source.wordCapacity > 0) {
       copyLongs(this.newestBuffer, bytesOffset, source, offset, length);
     } else {
       copyPayload(this.newestBuffer, bytesOffset, source, offset, length);
@@ -84,13 +84,13 @@ export class UnackedMessages {
     const count = this.#fullChunks.findLastIndex(({ endPosition }) => endPosition <= position) + 1;
     // Frees the spare chunks if the stream is slow, i.e. the ack advanced without completing a chunk.
     if (count === 0 && position > this.#releasedPosition) {
-      this.#spare.splice(1);
+      this.#spareBuffers.splice(1);
     }
     this.#releasedPosition = position;
     for (const chunk of this.#fullChunks.splice(0, count)) {
       this.startPosition = Math.max(this.startPosition, chunk.endPosition);
       if (chunk.buffer.capacity === CHUNK_LENGTH) {
-        this.#spare.push(chunk.buffer);
+        this.#spareBuffers.push(chunk.buffer);
       }
     }
   }
@@ -98,7 +98,7 @@ export class UnackedMessages {
   /** Frees all memory. */
   clear(): void {
     this.#fullChunks.length = 0;
-    this.#spare.length = 0;
+    this.#spareBuffers.length = 0;
     this.newestBuffer = AtomicBuffer.allocate(0);
     this.#length = 0;
   }
@@ -149,7 +149,7 @@ export class UnackedMessages {
     if (this.#length > 0) {
       this.#fullChunks.push({ buffer, length: this.#length, endPosition: buffer.getFloat64(this.#lastOffset) });
     }
-    const spare = entryLength > CHUNK_LENGTH ? undefined : this.#spare.pop();
+    const spare = entryLength > CHUNK_LENGTH ? undefined : this.#spareBuffers.pop();
     this.newestBuffer = spare ?? AtomicBuffer.allocate(Math.max(entryLength, CHUNK_LENGTH));
     this.#length = 0;
   }
@@ -161,7 +161,7 @@ function entryLengthOf(length: number): number {
 
 /** Clears whole words of 8 bytes. `from` is a multiple of 8. */
 function clear(buffer: AtomicBuffer, from: number, to: number): void {
-  if (to - from > SHORT_LENGTH) {
+  if (to - from > MAX_LOOP_BYTES) {
     buffer.bytes.fill(0, from, to);
     return;
   }

@@ -87,7 +87,7 @@ class ReplayOpening {
       return yield* this.#awaitImage(yield* this.#startReplay(channel, params), subscription);
     }
     this.#requestStream = yield* openRequestStream(this.#session, subscription, 'AWAIT_REQUEST_PUBLICATION');
-    const token = yield* settled('AWAIT_REPLAY_TOKEN', this.#session.request('ReplayTokenRequest', { recordingId }));
+    const token = yield* awaitDone('AWAIT_REPLAY_TOKEN', this.#session.request('ReplayTokenRequest', { recordingId }));
     const request = yield* this.#startReplay(channel, { ...params, replayToken: token.relevantIdExact });
     return yield* this.#awaitImage(request, subscription);
   }
@@ -124,7 +124,7 @@ class ReplayOpening {
       },
     });
     this.#cancelActions.push(() => stopReplay(this.#session, request));
-    return yield* settled('AWAIT_REPLAY_RESPONSE', request);
+    return yield* awaitDone('AWAIT_REPLAY_RESPONSE', request);
   }
 
   *#awaitImage(request: ArchiveRequest, subscription: Subscription): Task<Replay, OpenReplayStep> {
@@ -168,7 +168,7 @@ class ReplayOpening {
 }
 
 /** Waits for a request to complete, and throws its error if it failed. */
-export function* settled<Descriptor, Step extends string>(
+export function* awaitDone<Descriptor, Step extends string>(
   step: Step,
   request: ArchiveRequest<Descriptor>,
 ): Task<ArchiveRequest<Descriptor>, Step> {
@@ -225,13 +225,13 @@ export function* startResponseReplay(session: ArchiveSession, target: ReplayTarg
     const problem = 'a replay over a response channel requires the subscriptionRegistrationId parameter';
     throw new ArchiveError('GENERIC', withFields`${problem}: replayChannel=${replayChannel}`);
   }
-  const token = yield* settled('AWAIT_REPLAY_TOKEN', session.request('ReplayTokenRequest', { recordingId }));
+  const token = yield* awaitDone('AWAIT_REPLAY_TOKEN', session.request('ReplayTokenRequest', { recordingId }));
   const proxy = yield* openRequestStream(session, { registrationId }, 'AWAIT_REQUEST_PUBLICATION');
   try {
     const replayToken = token.relevantIdExact;
     const fields = replayFields(recordingId, replayChannel, replayStreamId, { ...params, replayToken });
     const request = session.request(replayRequestName(fields), fields, { proxy });
-    return (yield* settled('AWAIT_REPLAY_RESPONSE', request)).relevantIdExact;
+    return (yield* awaitDone('AWAIT_REPLAY_RESPONSE', request)).relevantIdExact;
   } finally {
     proxy.publication.close();
   }

@@ -41,7 +41,7 @@ const LOCK_MARK_OFFSET = 120;
 const OLD_LAYOUT = layoutFrom(0);
 export const MARK_FILE_LAYOUT: MarkFileLayout = layoutFrom(ARCHIVE_MARK_SCHEMA.header.length);
 
-type Launch = Pick<MarkFileOptions, 'logger' | 'signal'>;
+type LaunchOptions = Pick<MarkFileOptions, 'logger' | 'signal'>;
 
 /**
  * The options for opening the archive's mark file.
@@ -49,7 +49,7 @@ type Launch = Pick<MarkFileOptions, 'logger' | 'signal'>;
  * @param isOwnVersion whether other files show that the directory has our version. If so, a different version in the
  * mark file counts as corruption, not as an incompatible directory.
  */
-export function markFileOptions(config: ArchiveConfig, launch: Launch, isOwnVersion = false): MarkFileOptions {
+export function markFileOptions(config: ArchiveConfig, launch: LaunchOptions, isOwnVersion = false): MarkFileOptions {
   const { markFileDirectoryName, errorBufferLength } = config;
   return {
     ...launch,

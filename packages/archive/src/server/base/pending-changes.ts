@@ -40,7 +40,7 @@ interface BackgroundWrite {
 }
 
 const FILE_NAME = 'archive-pending.dat';
-const CHANGE = storedCodec<PendingChange>({
+const CHANGE_CODEC = storedCodec<PendingChange>({
   type: 'type',
   fileNames: 'fileNames',
   renames: 'renames',
@@ -61,7 +61,7 @@ export class PendingChanges {
   /** `#version` counts the changes of the list. `#storedVersion` is the version that the file holds. */
   #version = 0;
   #storedVersion = 0;
-  #writing: BackgroundWrite | undefined;
+  #backgroundWrite: BackgroundWrite | undefined;
 
   constructor(store: SegmentStore) {
     this.#store = store;
@@ -117,7 +117,7 @@ export class PendingChanges {
     }
     try {
       const stored = decodeVersionedJson(FORMATS.pendingChanges, files.read(this.#path), this.#path);
-      const content = Array.isArray(stored) ? stored.map(CHANGE.decode) : undefined;
+      const content = Array.isArray(stored) ? stored.map(CHANGE_CODEC.decode) : undefined;
       if (!content?.every(isPendingChange)) {
         throw new Error('unknown content');
       }
@@ -137,8 +137,8 @@ export class PendingChanges {
   /** Stores an empty list by deleting the file, and abandons any background write of an older list. */
   #deleteFile(): void {
     const { files } = this.#store;
-    const wasWriting = this.#writing !== undefined;
-    this.#writing = undefined;
+    const wasWriting = this.#backgroundWrite !== undefined;
+    this.#backgroundWrite = undefined;
     for (const path of wasWriting ? [this.#path, `${this.#path}.new`] : [this.#path]) {
       if (files.kind(path) === 'file') {
         files.deleteFile(path);
@@ -151,27 +151,27 @@ export class PendingChanges {
   *#writeInBackground(): Task<void> {
     const version = ++this.#version;
     while (this.#storedVersion < version) {
-      this.#advance();
+      this.#advanceWrite();
       if (this.#storedVersion < version) {
         yield 'SYNC_PENDING_CHANGES';
       }
     }
   }
 
-  #advance(): void {
+  #advanceWrite(): void {
     if (this.#changes.size === 0) {
       this.#deleteFile();
       return;
     }
-    const writing = this.#writing ?? {
+    const writing = this.#backgroundWrite ?? {
       version: this.#version,
-      steps: replaceFileInBackground(this.#store.files, this.#path, this.#content()),
+      steps: replaceFileInBackground(this.#store.files, this.#path, this.#encodeFile()),
       sync: undefined,
     };
     if (writing.sync?.state === 'pending') {
       return;
     }
-    this.#writing = undefined; // after an error, the next task starts over
+    this.#backgroundWrite = undefined; // after an error, the next task starts over
     if (writing.sync?.error !== undefined) {
       throw writing.sync.error;
     }
@@ -179,12 +179,12 @@ export class PendingChanges {
     if (step.done === true) {
       this.#storedVersion = writing.version;
     } else {
-      this.#writing = { ...writing, sync: step.value };
+      this.#backgroundWrite = { ...writing, sync: step.value };
     }
   }
 
-  #content(): Uint8Array {
-    return encodeVersionedJson(FORMATS.pendingChanges, Array.from(this.#changes, CHANGE.encode));
+  #encodeFile(): Uint8Array {
+    return encodeVersionedJson(FORMATS.pendingChanges, Array.from(this.#changes, CHANGE_CODEC.encode));
   }
 }
 

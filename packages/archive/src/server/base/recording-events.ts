@@ -31,7 +31,7 @@ export class RecordingEvents implements Session {
   readonly isDone = false;
   readonly isDormant = true;
   readonly #publication: ExclusivePublication;
-  readonly #waiting: Uint8Array[] = [];
+  readonly #backlog: Uint8Array[] = [];
   #waitingLength = 0;
 
   constructor(publication: ExclusivePublication) {
@@ -49,7 +49,7 @@ export class RecordingEvents implements Session {
   /** Sends a progress event. @returns true if the event was sent, and also if there are no subscribers. */
   progress(recordingId: number, startPosition: number, position: number): boolean {
     progressEvent.wrapAndApplyHeader(buffer, 0).set({ recordingId, startPosition, position });
-    return this.#waiting.length === 0 && this.#offer(buffer, progressEvent.encodedLength);
+    return this.#backlog.length === 0 && this.#offer(buffer, progressEvent.encodedLength);
   }
 
   stopped(recordingId: number, startPosition: number, stopPosition: number): void {
@@ -59,8 +59,8 @@ export class RecordingEvents implements Session {
 
   doWork(): number {
     let count = 0;
-    for (let next = this.#waiting[0]; next !== undefined && this.#offer(next, next.length); next = this.#waiting[0]) {
-      this.#waiting.shift();
+    for (let next = this.#backlog[0]; next !== undefined && this.#offer(next, next.length); next = this.#backlog[0]) {
+      this.#backlog.shift();
       this.#waitingLength -= EVENT_LENGTH + next.length;
       count++;
     }
@@ -72,10 +72,10 @@ export class RecordingEvents implements Session {
   }
 
   #send(length: number): void {
-    const isSent = this.#waiting.length === 0 && this.#offer(buffer, length);
+    const isSent = this.#backlog.length === 0 && this.#offer(buffer, length);
     if (!isSent && this.#waitingLength < MAX_WAITING_LENGTH) {
       this.#waitingLength += EVENT_LENGTH + length;
-      this.#waiting.push(buffer.subarray(0, length).slice());
+      this.#backlog.push(buffer.subarray(0, length).slice());
     }
   }
 

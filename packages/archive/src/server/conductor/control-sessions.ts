@@ -91,7 +91,7 @@ export class ControlSessions {
   constructor(archive: ServerOperations, subscriptions: readonly Subscription[]) {
     this.#archive = archive;
     this.#hasKeys = hasTransportSecurity(archive.dependencies.aeron.countersReader);
-    this.#router = new SbeRouter(ARCHIVE_SCHEMA, this.#handlers());
+    this.#router = new SbeRouter(ARCHIVE_SCHEMA, this.#createHandlers());
     const { config, counters, onError } = archive.dependencies;
     const bounds = { perPeer: config.peerMaxSessions, allPeers: config.allPeersMaxSessions };
     this.#quotas = new PeerQuotas('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, bounds);
@@ -144,7 +144,7 @@ export class ControlSessions {
     }
   }
 
-  #handlers(): SbeHandlers<Messages, Image, ControlledAction> {
+  #createHandlers(): SbeHandlers<Messages, Image, ControlledAction> {
     const requests = Object.entries(REQUESTS).map(([name, handle]) => {
       const serve = (message: SessionMessage, image: Image): ControlledAction =>
         this.#serve(message, image, name as RequestName, handle as RequestHandler);

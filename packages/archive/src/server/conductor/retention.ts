@@ -296,7 +296,7 @@ export function startRetention(
 class RequestedRetention implements Session {
   readonly #request: ControlRequest;
   readonly #pass: RetentionPass;
-  #unsent: RetentionOutcome | undefined;
+  #unsentOutcome: RetentionOutcome | undefined;
   #isComplete = false;
 
   constructor(request: ControlRequest, pass: RetentionPass) {
@@ -310,11 +310,11 @@ class RequestedRetention implements Session {
   }
 
   doWork(): number {
-    if (this.isDone || (this.#unsent !== undefined && !this.#trySend(this.#unsent))) {
+    if (this.isDone || (this.#unsentOutcome !== undefined && !this.#trySend(this.#unsentOutcome))) {
       return 0;
     }
     const { value, done } = this.#pass.next();
-    this.#unsent = value === WAITING ? undefined : value;
+    this.#unsentOutcome = value === WAITING ? undefined : value;
     if (done === true) {
       this.#isComplete = true;
       this.#request.ok();

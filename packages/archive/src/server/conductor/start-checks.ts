@@ -60,8 +60,8 @@ const PROPERTIES = {
   replicationChannel: 'aeron.archive.replication.channel',
   replicationResponseChannel: 'aeron.archive.control.response.channel',
 } as const;
-const WILDCARD = /^(0\.0\.0\.0|\[::\])$/;
-const MULTICAST = /^((22[4-9]|23\d)(\.\d+){3}$|\[ff)/i;
+const WILDCARD_PATTERN = /^(0\.0\.0\.0|\[::\])$/;
+const MULTICAST_PATTERN = /^((22[4-9]|23\d)(\.\d+){3}$|\[ff)/i;
 
 /** Warns about replication channels that work only on this machine, and checks that the others can be bound. */
 export function checkEndpoints(dependencies: ConductorDependencies, logger: ComponentLogger): void {
@@ -71,7 +71,7 @@ export function checkEndpoints(dependencies: ConductorDependencies, logger: Comp
   for (const name of ['replicationChannel', 'replicationResponseChannel'] as const) {
     const host = hostOf(config[name]) ?? '';
     const setting = `${PROPERTIES[name]}=${config[name]}`;
-    const isLocal = isLoopback(host) || WILDCARD.test(host);
+    const isLocal = isLoopback(host) || WILDCARD_PATTERN.test(host);
     if (isLocal && isPublic) {
       logger.log(
         'SETTINGS',
@@ -79,7 +79,7 @@ export function checkEndpoints(dependencies: ConductorDependencies, logger: Comp
       );
     }
     // The host of the control channel needs no check, because the driver has already bound it.
-    if (!isLocal && host !== '' && host !== controlHost && !MULTICAST.test(host)) {
+    if (!isLocal && host !== '' && host !== controlHost && !MULTICAST_PATTERN.test(host)) {
       sessions.add(new BindCheck(dependencies, host, setting));
     }
   }

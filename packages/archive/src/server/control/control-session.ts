@@ -38,7 +38,7 @@ import { ControlResponses } from './control-responses.ts';
 
 type State = 'INIT' | 'CONNECTING' | 'CONNECTED' | 'CHALLENGED' | 'AUTHENTICATED' | 'ACTIVE' | 'REJECTED' | 'DONE';
 
-const ALLOWED: Transitions<State> = {
+const TRANSITIONS: Transitions<State> = {
   INIT: ['CONNECTING', 'DONE'],
   CONNECTING: ['CONNECTED', 'DONE'],
   CONNECTED: ['CHALLENGED', 'AUTHENTICATED', 'REJECTED', 'DONE'],
@@ -97,7 +97,7 @@ export class ControlSession implements Session, SessionProxy {
     this.#deadlineNs = platform.clock.nanoTime() + config.connectTimeoutNs;
     this.#state = new StateMachine(
       `control-session-${info.controlSessionId}`,
-      ALLOWED,
+      TRANSITIONS,
       'INIT',
       (oldState, newState) => {
         if (events.isOn.CONTROL_SESSION_STATE_CHANGE) {

@@ -26,7 +26,7 @@ type State = 'INIT' | 'RECORDING' | 'INACTIVE' | 'STOPPED';
  * The allowed transitions. In INIT, the recording waits until its catalog entry is durable, if that is required, and
  * then until the media driver has added its counter. In INACTIVE, the recorder has been asked to stop.
  */
-const ALLOWED: Transitions<State> = {
+const TRANSITIONS: Transitions<State> = {
   INIT: ['RECORDING', 'STOPPED'],
   RECORDING: ['INACTIVE', 'STOPPED'],
   INACTIVE: ['STOPPED'],
@@ -66,7 +66,7 @@ export class ActiveRecording implements Session {
     this.#request = request;
     this.#info = info;
     this.#announcedPosition = info.image.joinPosition;
-    this.#state = new StateMachine<State>(`recording-${recordingId}`, ALLOWED, 'INIT', (oldState, newState) =>
+    this.#state = new StateMachine<State>(`recording-${recordingId}`, TRANSITIONS, 'INIT', (oldState, newState) =>
       this.#logTransition(oldState, newState),
     );
   }

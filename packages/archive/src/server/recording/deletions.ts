@@ -36,7 +36,7 @@ const DELETED_FILE = 'DELETE_FILE';
 export class Deletions {
   readonly #dependencies: ConductorDependencies;
   /** The deletions in progress, by recording id. */
-  readonly #active = new Map<number, DeletionPlan>();
+  readonly #activePlans = new Map<number, DeletionPlan>();
   /** The recordings whose end is being changed by a pending request. */
   readonly #lockedIds = new Set<number>();
   #nowNs = 0;
@@ -51,7 +51,7 @@ export class Deletions {
 
   /** @throws ArchiveError while the end of the recording is being deleted or moved, which rules out extending it. */
   checkEndIdle(recordingId: number): void {
-    if (this.#active.get(recordingId)?.isAtEnd || this.#lockedIds.has(recordingId)) {
+    if (this.#activePlans.get(recordingId)?.isAtEnd || this.#lockedIds.has(recordingId)) {
       const text = `cannot extend recording ${recordingId} due to an outstanding delete operation`;
       throw new ArchiveError('GENERIC', text);
     }
@@ -59,7 +59,7 @@ export class Deletions {
 
   /** @throws ArchiveError while segment files of the recording are being deleted or moved. */
   checkIdle(recordingId: number): void {
-    if (this.#active.has(recordingId) || this.#lockedIds.has(recordingId)) {
+    if (this.#activePlans.has(recordingId) || this.#lockedIds.has(recordingId)) {
       throw busyError(recordingId);
     }
   }
@@ -104,7 +104,7 @@ export class Deletions {
         this.#release(plan);
       },
     };
-    this.#active.set(plan.recordingId, plan);
+    this.#activePlans.set(plan.recordingId, plan);
     this.#dependencies.sessions.add(session);
   }
 
@@ -160,8 +160,8 @@ export class Deletions {
   }
 
   #release(plan: DeletionPlan): void {
-    if (this.#active.get(plan.recordingId) === plan) {
-      this.#active.delete(plan.recordingId);
+    if (this.#activePlans.get(plan.recordingId) === plan) {
+      this.#activePlans.delete(plan.recordingId);
     }
   }
 

@@ -131,7 +131,7 @@ class ListingSession implements Session {
   readonly #request: ControlRequest;
   readonly #nextItem: () => EncodeItem | undefined;
   readonly #onEnd: () => void;
-  #remaining: number;
+  #remainingCount: number;
   /** The item that could not be sent yet because of back pressure. */
   #unsentItem: EncodeItem | undefined;
   #isDone = false;
@@ -145,7 +145,7 @@ class ListingSession implements Session {
     request.session.checkNotListing();
     this.#request = request;
     this.#nextItem = nextItem;
-    this.#remaining = count;
+    this.#remainingCount = count;
     this.#onEnd = onEnd;
     request.session.isListing = true;
   }
@@ -172,7 +172,7 @@ class ListingSession implements Session {
 
   /** Sends the next item, or ends the list. @returns false if back pressured. */
   #sendNext(): boolean {
-    if (this.#remaining > 0) {
+    if (this.#remainingCount > 0) {
       this.#unsentItem ??= this.#nextItem();
     }
     if (this.#unsentItem === undefined) {
@@ -184,8 +184,8 @@ class ListingSession implements Session {
       return false;
     }
     this.#unsentItem = undefined;
-    this.#remaining--;
-    this.#isDone = this.#remaining === 0;
+    this.#remainingCount--;
+    this.#isDone = this.#remainingCount === 0;
     return true;
   }
 }

@@ -21,7 +21,7 @@ import type { ReplayRange } from '../rules/replay-range.ts';
 type State = 'INIT' | 'REPLAY' | 'INACTIVE' | 'DONE';
 
 /** In INIT, the driver adds the publication and the replayer seeks the first frame. INACTIVE follows a stop request. */
-const ALLOWED: Transitions<State> = {
+const TRANSITIONS: Transitions<State> = {
   INIT: ['REPLAY', 'INACTIVE', 'DONE'],
   REPLAY: ['INACTIVE', 'DONE'],
   INACTIVE: ['DONE'],
@@ -64,7 +64,7 @@ export class ActiveReplay implements Session {
     this.#dependencies = dependencies;
     this.#request = request;
     this.#pending = addPublication(dependencies.aeron, info.channel, info.streamId);
-    this.#state = new StateMachine<State>(`replay-${info.replayId}`, ALLOWED, 'INIT', (oldState, newState) =>
+    this.#state = new StateMachine<State>(`replay-${info.replayId}`, TRANSITIONS, 'INIT', (oldState, newState) =>
       this.#logTransition(oldState, newState),
     );
   }

@@ -33,7 +33,7 @@ export class ReplayTokens {
   readonly #platform: Pick<Platform, 'clock' | 'host'>;
   readonly #lifetimeNs: number;
   readonly #quotas: PeerQuotas;
-  readonly #issued = new Map<bigint, IssuedToken>();
+  readonly #issuedTokens = new Map<bigint, IssuedToken>();
 
   constructor(platform: Pick<Platform, 'clock' | 'host'>, lifetimeNs: number, quotas: PeerQuotas) {
     this.#quotas = quotas;
@@ -51,14 +51,14 @@ export class ReplayTokens {
         withFields`too many replay tokens in one second: identity=${identity}: retry later`,
       );
     }
-    for (const [token, { deadlineNs }] of this.#issued) {
+    for (const [token, { deadlineNs }] of this.#issuedTokens) {
       if (deadlineNs >= nowNs) {
         break; // all further tokens were issued later, so they have not expired either
       }
-      this.#issued.delete(token);
+      this.#issuedTokens.delete(token);
     }
     const token = this.#unusedToken();
-    this.#issued.set(token, { session, recordingId, deadlineNs: nowNs + this.#lifetimeNs });
+    this.#issuedTokens.set(token, { session, recordingId, deadlineNs: nowNs + this.#lifetimeNs });
     return token;
   }
 
@@ -66,7 +66,7 @@ export class ReplayTokens {
    * Returns the session to which the token was issued, or undefined if the token is not valid for this recording now.
    */
   sessionOf(token: bigint, recordingId: number | bigint): ControlSession | undefined {
-    const issued = this.#issued.get(token);
+    const issued = this.#issuedTokens.get(token);
     const isValid =
       issued?.recordingId === recordingId &&
       issued.deadlineNs >= this.#platform.clock.nanoTime() &&
@@ -77,6 +77,6 @@ export class ReplayTokens {
   #unusedToken(): bigint {
     const { host } = this.#platform;
     const token = (BigInt(host.randomInt32()) << WORD_BITS) | BigInt(host.randomInt32() >>> 0);
-    return token === NO_REPLAY_TOKEN || this.#issued.has(token) ? this.#unusedToken() : token;
+    return token === NO_REPLAY_TOKEN || this.#issuedTokens.has(token) ? this.#unusedToken() : token;
   }
 }

@@ -11,7 +11,7 @@ import type { ArchiveSession } from '../../client/control/archive-session.ts';
 import { AsyncConnect } from '../../client/control/async-connect.ts';
 import type { RecordingDescriptor } from '../../client/control/recording-descriptor.ts';
 import { replayFields } from '../../client/control/replay-params.ts';
-import { openRequestStream, settled } from '../../client/replay/open-replay.ts';
+import { awaitDone, openRequestStream } from '../../client/replay/open-replay.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import { type ReplicationPlan, replayChannel } from './replication-plan.ts';
@@ -68,7 +68,7 @@ export function* connectToSource(
 export function* describeSource(source: ArchiveSession, plan: ReplicationPlan): ReplicationTask<RecordingDescriptor> {
   const { srcRecordingId, fileIoMaxLength } = plan;
   const request = source.request('ListRecordingRequest', { recordingId: srcRecordingId });
-  const [recording] = (yield* settled('REPLICATE_DESCRIPTOR', request)).descriptors;
+  const [recording] = (yield* awaitDone('REPLICATE_DESCRIPTOR', request)).descriptors;
   if (recording === undefined) {
     throw new ArchiveError('UNKNOWN_RECORDING', `unknown src recording id ${srcRecordingId}`);
   }
@@ -107,7 +107,7 @@ export function* replayFromSource(
   let replayToken: bigint | undefined;
   try {
     if (uri.hasControlModeResponse) {
-      const token = yield* settled('REPLAY_TOKEN', source.request('ReplayTokenRequest', { recordingId }));
+      const token = yield* awaitDone('REPLAY_TOKEN', source.request('ReplayTokenRequest', { recordingId }));
       replayToken = token.relevantIdExact;
       requestStream = yield* openRequestStream(source, subscription, 'GET_ARCHIVE_PROXY');
     }
@@ -125,7 +125,7 @@ export function* replayFromSource(
     });
     const request = source.request('ReplayRequest', fields, { proxy: requestStream, onAsyncError });
     onRequest(request);
-    yield* settled('REPLAY', request);
+    yield* awaitDone('REPLAY', request);
     const noDataError = withFields`no replay data received: can the source archive reach this channel? channel=${channel}`;
     yield* untilTimeout(source, 'AWAIT_IMAGE', () => hasArrived() || undefined, noDataError);
   } finally {

@@ -11,7 +11,7 @@ import { type MemberConfiguration, mergeAddresses, type StoredMembership } from 
 import { type Voters, votersOf } from '../../consensus/configuration.ts';
 import type { MemberFiles } from '../../files/member-files.ts';
 
-type Store = Pick<MemberFiles, 'change' | 'changeWithOneSync' | 'isStoring'>;
+type MembershipStore = Pick<MemberFiles, 'change' | 'changeWithOneSync' | 'isStoring'>;
 
 export class CurrentMembership {
   readonly memberId: number;
@@ -19,10 +19,10 @@ export class CurrentMembership {
   voters: Voters;
   /** All members, this one included. */
   members: readonly ClusterMember[];
-  readonly #memberFiles: Store;
+  readonly #memberFiles: MembershipStore;
   #listeners: readonly (() => void)[] = [];
 
-  constructor(memberFiles: Store, { configuration, memberId }: StoredMembership) {
+  constructor(memberFiles: MembershipStore, { configuration, memberId }: StoredMembership) {
     this.#memberFiles = memberFiles;
     this.memberId = memberId;
     this.configuration = configuration;

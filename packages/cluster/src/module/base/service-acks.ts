@@ -35,7 +35,7 @@ const KEPT_SNAPSHOTS = 4;
 
 export class ServiceAcks {
   /** For each service, the last snapshots that it has written in the background, oldest first. */
-  readonly #written: readonly WrittenSnapshot[][];
+  readonly #writtenSnapshots: readonly WrittenSnapshot[][];
   readonly #queues: readonly ServiceAck[][];
   #nextAckId = 0;
   /** The number of expected acknowledgements that are no longer awaited. */
@@ -45,14 +45,14 @@ export class ServiceAcks {
 
   constructor(serviceCount: number) {
     this.#queues = Array.from({ length: serviceCount }, () => []);
-    this.#written = Array.from({ length: serviceCount }, () => []);
+    this.#writtenSnapshots = Array.from({ length: serviceCount }, () => []);
   }
 
   /** Records a background snapshot. @throws AgentTerminationError if there is no such service. */
   onSnapshotWritten(snapshot: WrittenSnapshot): void {
-    const written = this.#written[snapshot.serviceId];
+    const written = this.#writtenSnapshots[snapshot.serviceId];
     if (written === undefined) {
-      const details = withFields`serviceId=${snapshot.serviceId} serviceCount=${this.#written.length}`;
+      const details = withFields`serviceId=${snapshot.serviceId} serviceCount=${this.#writtenSnapshots.length}`;
       throw new AgentTerminationError(withFields`an unknown service wrote a snapshot: ${details}`);
     }
     if (written.push(snapshot) > KEPT_SNAPSHOTS) {
@@ -64,7 +64,7 @@ export class ServiceAcks {
    * Returns the recording id of a service's background snapshot: -1 if it failed, undefined while it is being written.
    */
   writtenSnapshot(serviceId: number, logPosition: number): number | undefined {
-    return this.#written[serviceId]?.find((each) => each.logPosition === logPosition)?.recordingId;
+    return this.#writtenSnapshots[serviceId]?.find((each) => each.logPosition === logPosition)?.recordingId;
   }
 
   /** @throws AgentTerminationError if two services have the same id, or an acknowledgement is missing. */

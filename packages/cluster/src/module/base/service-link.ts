@@ -92,7 +92,7 @@ export class ServiceLink {
       this.#router.route(buffer, offset, length, { end: offset + length }) ?? ControlledAction.CONTINUE,
   );
   /** The posted messages that have not been sent yet, in order. */
-  readonly #unsent: (() => boolean)[] = [];
+  readonly #offerQueue: (() => boolean)[] = [];
   readonly #queryServiceIds = new Set<number>();
   readonly #readerServiceIds = new Set<number>();
   readonly #costServiceIds = new Set<number>();
@@ -183,7 +183,7 @@ export class ServiceLink {
 
   /** Sends a query. @returns false if the services are back pressured, or posted messages are still queued. */
   sendQuery(query: SessionQueryFields): boolean {
-    return this.#unsent.length === 0 && this.send('SessionQuery', query);
+    return this.#offerQueue.length === 0 && this.send('SessionQuery', query);
   }
 
   /** Like `sendQuery`. A large message is sent in chunks. */
@@ -227,7 +227,7 @@ export class ServiceLink {
 
   /** Whether all posted messages were sent. */
   get isFlushed(): boolean {
-    return this.#unsent.length === 0;
+    return this.#offerQueue.length === 0;
   }
 
   /** Wakes the job whenever a service sends a request. */
@@ -238,15 +238,15 @@ export class ServiceLink {
   /** Sends the posted messages, and reads requests. @returns the number of fragments read. */
   poll(router: ServiceRouter): number {
     this.#router = router;
-    while (this.#unsent[0]?.() === true) {
-      this.#unsent.shift();
+    while (this.#offerQueue[0]?.() === true) {
+      this.#offerQueue.shift();
     }
     return this.#subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
   }
 
   /** Queues a message. `poll` sends the queued messages in order, as soon as the services accept them. */
   post<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): void {
-    this.#unsent.push(() => this.send(name, fields));
+    this.#offerQueue.push(() => this.send(name, fields));
   }
 
   /** Sends a message immediately. @returns false if the services are back pressured. */

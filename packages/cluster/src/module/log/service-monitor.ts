@@ -159,7 +159,7 @@ export class ServiceProgress {
       return;
     }
     this.#checkAtNs = nowNs + this.#timeoutNs / CHECKS_PER_TIMEOUT;
-    const { serviceId, position } = this.#slowest(log, commitPosition);
+    const { serviceId, position } = this.#slowestService(log, commitPosition);
     const { stepCount } = readEntry(this.#counters, this.#clientIds[serviceId] ?? -1);
     this.#stalledChecks = position === this.#position && stepCount === this.#stepCount ? this.#stalledChecks + 1 : 0;
     this.#stepCount = stepCount;
@@ -174,7 +174,7 @@ export class ServiceProgress {
     }
   }
 
-  #slowest(log: LogStream, commitPosition: number): { readonly serviceId: number; readonly position: number } {
+  #slowestService(log: LogStream, commitPosition: number): { readonly serviceId: number; readonly position: number } {
     const counters = this.#counters;
     const services = readCounters(counters, DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId, (id) => {
       const serviceId = this.#clientIds.indexOf(counters.getCounterOwnerId(id));

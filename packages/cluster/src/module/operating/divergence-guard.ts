@@ -17,7 +17,7 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 import { requestInstall } from '../recovery/repair-member.ts';
 
-const SUBJECT = 'divergence';
+const READINESS_SUBJECT = 'divergence';
 /** How long a snapshot waits for the members to agree on its digests. Too few may be running to decide. */
 const VOTE_TIMEOUT_NS = 30e9;
 /** The shorter timeout, used if some members report no digest or if the cluster shuts down. */
@@ -48,12 +48,12 @@ export function* pauseAfterDivergence(dependencies: ModuleDependencies): Task<vo
   }
   const finding = 'its state diverged, and no majority has confirmed the rebuilt state yet';
   if (otherVersion === config.appVersion) {
-    readiness.report(SUBJECT, 'CLUSTER_DIVERGED', finding, true);
+    readiness.report(READINESS_SUBJECT, 'CLUSTER_DIVERGED', finding, true);
     return;
   }
   const { code, message, fields } = divergenceError(finding, config.appVersion, otherVersion ?? config.appVersion);
   // Omit the rollback advice if the versions were equal, because this start may already be that rollback.
-  readiness.report(SUBJECT, code, otherVersion === undefined ? finding : { text: message, fields });
+  readiness.report(READINESS_SUBJECT, code, otherVersion === undefined ? finding : { text: message, fields });
   const pauseMs = Math.min(2 ** count - 2, MAX_PAUSE_S) * 1000;
   if (pauseMs > 0) {
     logger.log('WAITING', withFields`the member is backing off before it rebuilds its state again: pauseMs=${pauseMs}`);
@@ -68,7 +68,7 @@ export class DivergenceGuard {
   /**
    * For each service and peer, the digest start position of the last reported mismatch. It prevents duplicate reports.
    */
-  readonly #reported = new Map<string, number>();
+  readonly #reportedMismatches = new Map<string, number>();
   /** The log position up to which responses were released, by service id. */
   readonly #releasedPositions = new Map<number, number>();
   #termination: Error | undefined;
@@ -90,7 +90,7 @@ export class DivergenceGuard {
     if (comparison === undefined) {
       return;
     }
-    const { own, others } = comparison;
+    const { ownDigest: own, otherDigests: others } = comparison;
     const all = [own, ...others];
     const opposingVote = findOpposingMajority(own, all, digests.quorum);
     if (opposingVote !== undefined) {
@@ -139,7 +139,7 @@ export class DivergenceGuard {
     ) {
       this.#dependencies.memberFiles.changeWithOneSync({ divergence: undefined });
       digests.isRebuilding = false;
-      this.#dependencies.readiness.clear(SUBJECT);
+      this.#dependencies.readiness.clear(READINESS_SUBJECT);
     }
     // If the members disagree without a majority, a leader that diverged last time transfers its leadership.
     if (
@@ -194,7 +194,7 @@ export class DivergenceGuard {
    * Releases the responses that the leader's service held for this comparison. With Java members, which send no
    * digests, they are released immediately.
    */
-  #releaseResponses({ own: { serviceId, logPosition }, isConfirmed, isComplete }: Comparison): void {
+  #releaseResponses({ ownDigest: { serviceId, logPosition }, isConfirmed, isComplete }: Comparison): void {
     const isNew = this.#member.view.role === 'LEADER' && logPosition > (this.#releasedPositions.get(serviceId) ?? 0);
     if (isNew && (isConfirmed || isComplete || this.#member.hasJavaPeer())) {
       this.#releasedPositions.set(serviceId, logPosition);
@@ -204,8 +204,8 @@ export class DivergenceGuard {
 
   #report(own: MemberDigest, other: MemberDigest, difference: Difference | undefined): void {
     const key = `${own.serviceId} ${other.memberId}`;
-    if (difference !== undefined && this.#reported.get(key) !== own.startPosition) {
-      this.#reported.set(key, own.startPosition);
+    if (difference !== undefined && this.#reportedMismatches.get(key) !== own.startPosition) {
+      this.#reportedMismatches.set(key, own.startPosition);
       const summary = `service ${own.serviceId} diverged between members ${own.memberId} and ${other.memberId}`;
       const details = withFields`fromPosition=${own.startPosition} toPosition=${own.logPosition}`;
       const finding = withFields`${summary}: ${DIFFERENCES[difference]}: ${details}`;
@@ -221,7 +221,7 @@ export class DivergenceGuard {
     const finding = withFields`${summary}: ${DIFFERENCES[difference]}: ${details}`;
     const otherVersion = otherVersionIn(majority, own);
     const { code, message: reason, fields } = divergenceError(finding, own.appVersion, otherVersion ?? own.appVersion);
-    readiness.report(SUBJECT, code, { text: reason, fields });
+    readiness.report(READINESS_SUBJECT, code, { text: reason, fields });
     try {
       const previous = memberFiles.record.divergence;
       const divergence = { logPosition: own.logPosition, count: (previous?.count ?? 0) + 1, otherVersion };

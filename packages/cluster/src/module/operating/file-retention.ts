@@ -23,7 +23,9 @@ export class FileRetention {
    * The wait for a snapshot after `snapshotPosition`. `sinceNs` is when the wait began, or when a snapshot was last
    * requested.
    */
-  #waiting: { readonly snapshotPosition: number; readonly sinceNs: number; readonly hasRequested: boolean } | undefined;
+  #snapshotWait:
+    | { readonly snapshotPosition: number; readonly sinceNs: number; readonly hasRequested: boolean }
+    | undefined;
 
   /** @param trySnapshot returns false if the member is not the leader, or is busy. */
   constructor(dependencies: LogDependencies, trySnapshot: () => boolean) {
@@ -53,14 +55,14 @@ export class FileRetention {
   }
 
   #requestSnapshot(nowNs: number, snapshotPosition: number, reserve: StorageReserve): void {
-    if (this.#waiting?.snapshotPosition !== snapshotPosition) {
-      this.#waiting = { snapshotPosition, sinceNs: nowNs, hasRequested: false };
+    if (this.#snapshotWait?.snapshotPosition !== snapshotPosition) {
+      this.#snapshotWait = { snapshotPosition, sinceNs: nowNs, hasRequested: false };
     }
-    const lowDiskWaitNs = this.#waiting.hasRequested ? LOW_DISK_RETRY_NS : 0;
-    const usualWaitNs = reserve.lowMemberIds.length > 0 ? LOW_DISK_RETRY_NS : SNAPSHOT_INTERVAL_NS;
+    const lowDiskWaitNs = this.#snapshotWait.hasRequested ? LOW_DISK_RETRY_NS : 0;
+    const baseWaitNs = reserve.lowMemberIds.length > 0 ? LOW_DISK_RETRY_NS : SNAPSHOT_INTERVAL_NS;
     const isDiskLow = reserve.isNear || reserve.clusterLevel !== DISK_OK;
-    if (nowNs - this.#waiting.sinceNs >= (isDiskLow ? lowDiskWaitNs : usualWaitNs) && this.#trySnapshot()) {
-      this.#waiting = { snapshotPosition, sinceNs: nowNs, hasRequested: true };
+    if (nowNs - this.#snapshotWait.sinceNs >= (isDiskLow ? lowDiskWaitNs : baseWaitNs) && this.#trySnapshot()) {
+      this.#snapshotWait = { snapshotPosition, sinceNs: nowNs, hasRequested: true };
     }
   }
 }

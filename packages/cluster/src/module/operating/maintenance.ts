@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The work of a running member besides consensus: it ends its term on request, and purges old data. */
 
-import { settled } from '@aeron/archive/internal';
+import { awaitDone } from '@aeron/archive/internal';
 import {
   AeronError,
   type ComponentLogger,
@@ -43,7 +43,7 @@ export class Maintenance {
   readonly recovery: RecoveryMonitor;
   readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
-  readonly #started: StartedMember;
+  readonly #startedMember: StartedMember;
   readonly #transfers = new TaskQueue();
   readonly #diskTasks = new TaskQueue();
   #transferFailure: MessageText | undefined;
@@ -56,7 +56,7 @@ export class Maintenance {
   constructor(dependencies: LogDependencies, view: ConsensusView, started: StartedMember) {
     this.#dependencies = dependencies;
     this.#view = view;
-    this.#started = started;
+    this.#startedMember = started;
     this.recovery = new RecoveryMonitor(dependencies, view, started.recoveryProbe, started.isHelloSent);
   }
 
@@ -93,7 +93,7 @@ export class Maintenance {
   purge(options: PurgeOptions, outcome: Outcome<PurgeResult>): void {
     const { snapshotCount = this.#dependencies.config.retentionSnapshotCount, isDryRun = false } = options;
     if (Number.isInteger(snapshotCount) && snapshotCount >= 1) {
-      const { inbox, recoveryProbe } = this.#started;
+      const { inbox, recoveryProbe } = this.#startedMember;
       const request = { snapshotCount, isDryRun, hasJavaPeer: inbox.hasJavaPeer };
       this.#diskTasks.add(purge(this.#dependencies, recoveryProbe, request), outcome);
     } else {
@@ -141,7 +141,7 @@ export class Maintenance {
     submit({ type: 'transferLeadership', transfereeId, logPosition: streams.publication?.position ?? 0 });
     const hasNewLeader = (): boolean => view.leadershipTermId > leadershipTermId && view.electionState === 'CLOSED';
     yield* this.#awaitTransfer(startNs, 'AWAIT_LEADER', () => {
-      if (this.#started.inbox.isQuorumUnreachable(view.voters)) {
+      if (this.#startedMember.inbox.isQuorumUnreachable(view.voters)) {
         this.#transferFailure ??= 'the other members stopped';
       }
       return hasNewLeader() || this.#transferFailure !== undefined;
@@ -224,7 +224,7 @@ export class Maintenance {
   /** Calls `run` unless a member is copying a snapshot's files, and so still needs them and the log after them. */
   *#unlessBeingCopied(nowNs: number, run: () => void): Task<void> {
     const { archive, config } = this.#dependencies;
-    const { relevantId: pauseMs } = yield* settled('ASK_FOR_COPIES', shareFiles(archive, config));
+    const { relevantId: pauseMs } = yield* awaitDone('ASK_FOR_COPIES', shareFiles(archive, config));
     this.#deferredSinceNs ??= nowNs;
     if (pauseMs < 0 || pauseMs >= COPY_PAUSE_MS || nowNs - this.#deferredSinceNs >= MAX_COPY_HOLD_NS) {
       this.#deferredSinceNs = undefined;
@@ -265,12 +265,12 @@ export class OperatorRequests {
 
   transferLeadership(transfereeId: number): Promise<number> {
     return new Promise((resolve, reject) =>
-      this.#started(reject)?.transferLeadership(transfereeId, { resolve, reject }),
+      this.#startedMember(reject)?.transferLeadership(transfereeId, { resolve, reject }),
     );
   }
 
   purge(options: PurgeOptions): Promise<PurgeResult> {
-    return new Promise((resolve, reject) => this.#started(reject)?.purge(options, { resolve, reject }));
+    return new Promise((resolve, reject) => this.#startedMember(reject)?.purge(options, { resolve, reject }));
   }
 
   /** Returns the handlers for tool requests. They avoid promises, because the module may block the event loop. */
@@ -283,18 +283,18 @@ export class OperatorRequests {
           withFields`to=${transfereeMemberId < 0 ? 'any' : transfereeMemberId}`,
         );
         const outcome = respond(link, correlationId, (leaderId: number) => `member ${leaderId} leads`);
-        this.#started(outcome.reject)?.transferLeadership(transfereeMemberId, outcome);
+        this.#startedMember(outcome.reject)?.transferLeadership(transfereeMemberId, outcome);
       },
       PurgeRequest: ({ correlationId, isDryRun, snapshotCount }) => {
         logCommand({ logger }, 'PURGE', withFields`isDryRun=${isDryRun}`);
         const outcome = respond(link, correlationId, (result: PurgeResult) => purgeLines(result, isDryRun).join('\n'));
-        this.#started(outcome.reject)?.purge({ isDryRun, snapshotCount: snapshotCount || undefined }, outcome);
+        this.#startedMember(outcome.reject)?.purge({ isDryRun, snapshotCount: snapshotCount || undefined }, outcome);
       },
       MemberRequest: (message) => {
         const { resolve, reject } = respond(link, Number(message.correlationId), (text: string) => text);
         const onEnd = ({ code, text }: MemberResult) => (code === 'DONE' ? resolve?.(text) : reject(new Error(text)));
         try {
-          if (this.#started(reject)) {
+          if (this.#startedMember(reject)) {
             this.#member()?.changes.runForTool(
               decodeMemberRequest(message.toObject()),
               Number(message.correlationId),
@@ -308,7 +308,7 @@ export class OperatorRequests {
     };
   }
 
-  #started(reject: (error: Error) => void): Maintenance | undefined {
+  #startedMember(reject: (error: Error) => void): Maintenance | undefined {
     const maintenance = this.#member()?.maintenance;
     if (maintenance === undefined) {
       reject(new AeronError('CLUSTER', 'the member has not started yet'));

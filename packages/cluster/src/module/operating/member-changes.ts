@@ -119,7 +119,7 @@ export class MemberChanges {
 
   /** The members and their states, as this member sees them. Call it on a leader. */
   get members(): ClusterMemberInfo[] {
-    return this.#membersWith(this.#states()) as ClusterMemberInfo[];
+    return this.#membersWith(this.#memberStates()) as ClusterMemberInfo[];
   }
 
   /** The oldest app version among the members, or 0 while the version of a voter is unknown. Call it on a leader. */
@@ -147,7 +147,7 @@ export class MemberChanges {
       }
       const outcome = pending.stop === undefined ? undefined : this.#outcome(pending, pending.stop, nowNs);
       if (outcome !== undefined) {
-        this.#end(correlationId, outcome);
+        this.#completeChange(correlationId, outcome);
       } else if (pending.stop === undefined) {
         this.#onResponse(correlationId, this.#sendToLeader(pending, correlationId));
       }
@@ -172,7 +172,7 @@ export class MemberChanges {
       }
     } else if (request.action === 'list') {
       const onList = ({ states }: MemberResult): void =>
-        onEnd({ code: 'DONE', text: JSON.stringify(this.#membersWith(states ?? this.#states())) });
+        onEnd({ code: 'DONE', text: JSON.stringify(this.#membersWith(states ?? this.#memberStates())) });
       this.#run(request, onList, LIST_TIMEOUT_NS, toolId);
     } else if (request.action === 'remove') {
       this.#runRemoval(request, toolId, onEnd);
@@ -191,7 +191,7 @@ export class MemberChanges {
     const info = { leaderId: membership.memberId, inSyncIds: view.inSyncFollowerIds };
     const plan = planChange(membership.configuration, request, info);
     if (plan.type === 'done') {
-      return { ...plan, code: 'DONE', ...(request.action === 'list' && { states: this.#states() }) };
+      return { ...plan, code: 'DONE', ...(request.action === 'list' && { states: this.#memberStates() }) };
     }
     const unsupportedReason = this.#unsupportedReason() ?? this.#keyProblem(request);
     if (unsupportedReason !== undefined || plan.type === 'invalid') {
@@ -204,7 +204,7 @@ export class MemberChanges {
     if (view.moduleState === 'SNAPSHOT') {
       return { code: 'RETRY', text: 'the leader is taking a snapshot' };
     }
-    return this.#begin(request, plan);
+    return this.#startChange(request, plan);
   }
 
   /** @throws AeronError INVALID_MESSAGE. */
@@ -251,7 +251,7 @@ export class MemberChanges {
       }
     };
     const text =
-      this.#difference(message) ??
+      this.#findMismatch(message) ??
       (listedMember === undefined ? this.#denialReason(identity, joining, isStandby) : undefined);
     const targets = Array.from(this.#pending.values(), ({ request }) => request.target);
     if (text !== undefined) {
@@ -341,7 +341,7 @@ export class MemberChanges {
     return { build, newestLevel, appVersion: this.#dependencies.config.appVersion };
   }
 
-  #states(): MemberState[] {
+  #memberStates(): MemberState[] {
     const { config, platform, membership, view } = this.#dependencies;
     const { commitPosition, inSyncFollowerIds, leaderMemberId, role } = view;
     const nowMs = platform.clock.nanoTime() / NS_PER_MS;
@@ -409,17 +409,17 @@ export class MemberChanges {
       pending.lastText = response.text;
       pending.isStarted ||= response.code === 'STARTED';
     } else {
-      this.#end(correlationId, response);
+      this.#completeChange(correlationId, response);
     }
   }
 
-  #end(correlationId: number, response: MemberResult): void {
+  #completeChange(correlationId: number, response: MemberResult): void {
     const pending = this.#pending.get(correlationId);
     this.#pending.delete(correlationId);
     pending?.onEnd(response);
   }
 
-  #begin(request: MemberRequest, plan: ChangePlan): MemberResult {
+  #startChange(request: MemberRequest, plan: ChangePlan): MemberResult {
     const { logger, platform, membership, view } = this.#dependencies;
     const key = JSON.stringify(request);
     const nowNs = platform.clock.nanoTime();
@@ -478,7 +478,7 @@ export class MemberChanges {
       : undefined;
   }
 
-  #difference(message: MemberJoinRequestFields): string | undefined {
+  #findMismatch(message: MemberJoinRequestFields): string | undefined {
     const { config, policy } = this.#dependencies;
     const difference =
       message.serviceCount === config.serviceCount

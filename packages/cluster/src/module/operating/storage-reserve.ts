@@ -40,7 +40,7 @@ const SNAPSHOT_FRACTION = 1 / 64;
  * follower that missed a snapshot needs a later one to free space.
  */
 const FIRST_SNAPSHOT_WAIT_NS = 10e9;
-const SUBJECT = 'disks';
+const READINESS_SUBJECT = 'disks';
 
 interface ReserveDependencies {
   readonly view: ConsensusView;
@@ -110,7 +110,7 @@ export class StorageReserve {
     this.isUndecided = true;
     this.isClosed = false;
     // Only the end of the election shows whether the problem is resolved.
-    this.#dependencies.readiness.transfer(SUBJECT, CONSENSUS_SUBJECT);
+    this.#dependencies.readiness.transfer(READINESS_SUBJECT, CONSENSUS_SUBJECT);
     this.#publishLevel(DISK_OK, []);
   }
 
@@ -130,12 +130,12 @@ export class StorageReserve {
     if (isIngressClosed) {
       const problem = 'the cluster accepts no messages while members have less free disk space than';
       readiness.report(
-        SUBJECT,
+        READINESS_SUBJECT,
         'STORAGE_SPACE',
         withFields`${problem} aeron.cluster.storage.reserve.bytes: memberIds=${this.lowMemberIds}`,
       );
     } else {
-      readiness.clear(SUBJECT);
+      readiness.clear(READINESS_SUBJECT);
     }
   }
 

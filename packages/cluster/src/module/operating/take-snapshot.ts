@@ -187,14 +187,14 @@ export class SnapshotSchedule {
     const now = { logPosition: this.#view.commitPosition, timestamp: clusterClock.time() };
     const length = now.logPosition - Math.max(last?.logPosition ?? 0, this.#lastAttempt.logPosition);
     const age = now.timestamp - Math.max((last ?? recordingLog.terms[0])?.timestamp ?? 0, this.#lastAttempt.timestamp);
-    const isLong = snapshotLogBytes > 0 && length >= snapshotLogBytes;
+    const isLogLarge = snapshotLogBytes > 0 && length >= snapshotLogBytes;
     const isOld = snapshotIntervalNs > 0 && (age / UNITS_PER_MS[config.timeUnit]) * NS_PER_MS >= snapshotIntervalNs;
     const minReplayNs = REPLAY_TIME_PER_SNAPSHOT_TIME * services.totalNs('CONTAINER_SNAPSHOT_TIME');
     const isCostly =
       snapshotReplayTimeNs > 0 &&
       nowNs > this.#cooldownUntilNs &&
       services.totalNs('CONTAINER_REPLAY_TIME') >= Math.max(snapshotReplayTimeNs, minReplayNs);
-    if ((isLong || ((isOld || isCostly) && length > 0)) && this.#trySnapshot()) {
+    if ((isLogLarge || ((isOld || isCostly) && length > 0)) && this.#trySnapshot()) {
       this.#lastAttempt = now;
     }
   }

@@ -60,7 +60,7 @@ export class ExchangeState {
   readonly sentAtNs = new Map<number, number>();
   retryAtNs: number;
   /** Whether the member has led or followed since it started. */
-  hasServed = false;
+  hasLedOrFollowed = false;
   /** The time at which a moved member warns that it reaches no other member. Infinity once it has contact with one. */
   noticeAtNs: number;
 
@@ -86,7 +86,7 @@ export class ConfigurationExchange {
     this.#owner = owner;
     this.close = membership.onChange(() => {
       for (const { id } of membership.others) {
-        links.send(id, this.#message(false));
+        links.send(id, this.#createMessage(false));
       }
     });
   }
@@ -108,8 +108,8 @@ export class ConfigurationExchange {
       }
       throw new AgentTerminationError(reason, { isExpected });
     }
-    if (!this.#state.hasServed && this.#owner.isCommitted()) {
-      this.#state.hasServed = true;
+    if (!this.#state.hasLedOrFollowed && this.#owner.isCommitted()) {
+      this.#state.hasLedOrFollowed = true;
       this.#dependencies.readiness.clear(MOVED_SUBJECT);
     }
     if (nowNs >= this.#state.retryAtNs) {
@@ -130,7 +130,7 @@ export class ConfigurationExchange {
     const isMember = this.#dependencies.membership.members.some(({ id }) => id === memberId);
     if (isMember && nowNs >= (this.#state.sentAtNs.get(memberId) ?? Number.NEGATIVE_INFINITY) + MIN_INTERVAL_NS) {
       this.#state.sentAtNs.set(memberId, nowNs);
-      this.#links.send(memberId, { ...this.#message(false), joinId });
+      this.#links.send(memberId, { ...this.#createMessage(false), joinId });
     }
   }
 
@@ -177,7 +177,7 @@ export class ConfigurationExchange {
       { senderId: message.memberId, configuration: received, isCommitted: message.isCommitted, isVerified },
     );
     if (action === 'removed' || action === 'moved') {
-      this.#end(next);
+      this.#scheduleStop(next);
       return;
     }
     const configuration = withNewAddress(next, config.member);
@@ -206,9 +206,9 @@ export class ConfigurationExchange {
     const { configuration } = this.#dependencies.membership;
     const senderId = sender.id;
     if (findByEndpoint(configuration.members, sender)?.id === senderId) {
-      this.#links.send(senderId, this.#message(true));
+      this.#links.send(senderId, this.#createMessage(true));
     } else if (this.#owner.isCommitted() || configuration.members.some(({ id }) => id === senderId)) {
-      this.#links.sendToUnknownPeer(sender.consensusEndpoint, this.#message(true), owner);
+      this.#links.sendToUnknownPeer(sender.consensusEndpoint, this.#createMessage(true), owner);
     }
   }
 
@@ -221,9 +221,9 @@ export class ConfigurationExchange {
     const { members } = membership.configuration;
     if (members.some(({ id, moveCount }) => id === membership.memberId && moveCount > 0)) {
       for (const configured of config.members.filter((each) => findByEndpoint(members, each) === undefined)) {
-        this.#links.sendToUnknownPeer(configured.consensusEndpoint, this.#message(false));
+        this.#links.sendToUnknownPeer(configured.consensusEndpoint, this.#createMessage(false));
       }
-      if (nowNs >= this.#state.noticeAtNs && !this.#state.hasServed) {
+      if (nowNs >= this.#state.noticeAtNs && !this.#state.hasLedOrFollowed) {
         this.#state.noticeAtNs = Number.POSITIVE_INFINITY;
         const problem = withFields`this member changed its address and cannot reach any other member: addresses=${membership.others.map(addressOf).join(' ')}`;
         readiness.report(MOVED_SUBJECT, 'MOVED_MEMBER_ISOLATED', problem);
@@ -240,7 +240,7 @@ export class ConfigurationExchange {
   }
 
   /** Schedules this member's stop, because `configuration` omits it or lists it at another address. */
-  #end(configuration: MemberConfiguration): void {
+  #scheduleStop(configuration: MemberConfiguration): void {
     const { members } = configuration;
     const { config, memberFiles, platform, membership } = this.#dependencies;
     const { memberId } = membership;
@@ -258,7 +258,7 @@ export class ConfigurationExchange {
     } else if (address === undefined) {
       cause = `member ${memberId} is stopping because it was removed from the cluster. ${FIXES.JOIN}`;
       markRemoved(platform.files, config.clusterDirectoryName, cause);
-    } else if (this.#state.hasServed) {
+    } else if (this.#state.hasLedOrFollowed) {
       cause = `member ${memberId} is stopping because its address differs from the one in the cluster configuration: address=${address}. ${FIXES.OWN_ADDRESS}`;
     } else {
       cause = reject('MOVED', `memberId=${memberId} address=${address} ownAddress=${addressOf(config.member)}`);
@@ -268,7 +268,7 @@ export class ConfigurationExchange {
     this.#state.pendingStop = { reason, configuration, isExpected: reason === cause, atNs };
   }
 
-  #message(isResponse: boolean): ConfigurationMessage {
+  #createMessage(isResponse: boolean): ConfigurationMessage {
     const fields = configurationMessage(this.#dependencies.membership, this.#owner.isCommitted(), isResponse);
     return { ...fields, type: 'MemberConfiguration' };
   }

@@ -31,7 +31,7 @@ export class MemberLinks {
   dueNs = Number.POSITIVE_INFINITY;
   readonly #links = new Map<number, MemberLink>();
   readonly #unknownPeerLinks = new Map<string, { readonly link: MemberLink; readonly endNs: number }>();
-  readonly #open: (endpoint: string, owner?: Identity) => MemberLink;
+  readonly #openLink: (endpoint: string, owner?: Identity) => MemberLink;
   readonly #clock: Clock;
   readonly #trailer: ClusterTrailer;
   readonly #memberFiles: ModuleDependencies['memberFiles'];
@@ -42,7 +42,7 @@ export class MemberLinks {
     this.#memberFiles = dependencies.memberFiles;
     const writer = new MessageWriter(this.#trailer.buffer);
     const { membership } = dependencies;
-    this.#open = (endpoint, owner) => new MemberLink(dependencies, endpoint, writer, owner);
+    this.#openLink = (endpoint, owner) => new MemberLink(dependencies, endpoint, writer, owner);
     const update = (): void => {
       this.#trailer.setConfiguration(membership.configuration);
       for (const [memberId, link] of this.#links) {
@@ -54,7 +54,7 @@ export class MemberLinks {
         }
       }
       for (const { consensusEndpoint, id } of membership.others.filter((member) => !this.#links.has(member.id))) {
-        this.#links.set(id, this.#open(consensusEndpoint));
+        this.#links.set(id, this.#openLink(consensusEndpoint));
       }
     };
     update();
@@ -86,7 +86,7 @@ export class MemberLinks {
     const owner = requester?.startsWith('replica:') ? requester : undefined;
     const key = `${endpoint} ${owner}`;
     if (this.#unknownPeerLinks.has(key) || this.#unknownPeerLinks.size < MAX_UNKNOWN_PEERS) {
-      const link = this.#unknownPeerLinks.get(key)?.link ?? this.#open(endpoint, owner);
+      const link = this.#unknownPeerLinks.get(key)?.link ?? this.#openLink(endpoint, owner);
       this.#unknownPeerLinks.set(key, { link, endNs: this.#clock.nanoTime() + UNKNOWN_PEER_TTL_NS });
       this.#trailer.setWallMs(this.#clock.epochMs());
       this.#trailer.setIncarnation(this.#memberFiles.record);
@@ -230,8 +230,8 @@ export class CommitCoalescer {
   dueNs = Number.POSITIVE_INFINITY;
   readonly #send: (message: CommitPosition) => void;
   readonly #holdNs: number;
-  #deferred: CommitPosition | undefined;
-  #sent: CommitPosition | undefined;
+  #deferredCommit: CommitPosition | undefined;
+  #sentCommit: CommitPosition | undefined;
 
   constructor(send: (message: CommitPosition) => void, holdNs: number) {
     this.#send = send;
@@ -240,9 +240,9 @@ export class CommitCoalescer {
 
   /** Sends the message, or defers it. It replaces any previously deferred message. */
   offer(message: CommitPosition, nowNs: number): void {
-    const sent = this.#sent;
+    const sent = this.#sentCommit;
     const length = sent?.leadershipTermId === message.leadershipTermId ? message.logPosition - sent.logPosition : 0;
-    this.#deferred = message;
+    this.#deferredCommit = message;
     this.dueNs = Math.min(this.dueNs, nowNs + this.#holdNs);
     if (nowNs >= this.dueNs || length <= 0 || length > MAX_DEFERRED_LENGTH) {
       this.flush();
@@ -251,11 +251,11 @@ export class CommitCoalescer {
 
   /** Sends the deferred message, if there is one. */
   flush(): void {
-    const message = this.#deferred;
+    const message = this.#deferredCommit;
     if (message !== undefined) {
-      this.#deferred = undefined;
+      this.#deferredCommit = undefined;
       this.dueNs = Number.POSITIVE_INFINITY;
-      this.#sent = message;
+      this.#sentCommit = message;
       this.#send(message);
     }
   }

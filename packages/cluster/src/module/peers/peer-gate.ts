@@ -12,7 +12,7 @@ import { FNV_OFFSET_BASIS, fnv1a, type MessageText, printable, withFields } from
 import { memberFromEndpoints } from '../../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { type MemberPolicy, POLICY_NAMES, policyDifference } from '../../config/member-policy.ts';
-import { MEMBER_PROTOCOL_VERSION, mayGiveOtherResults } from '../../config/versions.ts';
+import { MEMBER_PROTOCOL_VERSION, mayComputeDifferently } from '../../config/versions.ts';
 import { isFixed, type MemberConfiguration } from '../../consensus/addresses.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { incarnationText, NO_INCARNATION } from '../../consensus/plan-rejoin.ts';
@@ -74,7 +74,7 @@ export class PeerGate {
    * The images of rejected peers. A rejection applies to the whole image, because only some messages of Java Aeron
    * carry its versions. A restarted peer has a new image.
    */
-  readonly #rejected = new WeakMap<Image, MessageText>();
+  readonly #rejectedImages = new WeakMap<Image, MessageText>();
   /** The peers rejected for their member list's hash that have not yet sent the list itself. */
   readonly #awaitingList = new WeakSet<Image>();
 
@@ -101,8 +101,8 @@ export class PeerGate {
 
   /** Whether a message may pass, based on its image and its trailer. Call it before the message is decoded. */
   admitsSender(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean {
-    if (this.#rejected.has(header.context as Image)) {
-      this.#recordRejection(this.#rejected.get(header.context as Image));
+    if (this.#rejectedImages.has(header.context as Image)) {
+      this.#recordRejection(this.#rejectedImages.get(header.context as Image));
       return false;
     }
     const difference =
@@ -165,7 +165,7 @@ export class PeerGate {
     const difference =
       !carriesTrailer && this.#hasChangedMembers
         ? 'no extension trailer in its messages, so it is probably a Java member, which cannot join a cluster whose membership has changed'
-        : this.#difference(message, senderId);
+        : this.#findMismatch(message, senderId);
     return this.#evaluate(difference, header);
   }
 
@@ -224,7 +224,7 @@ export class PeerGate {
     return isProbe;
   }
 
-  #difference(message: CheckedFields, senderId: number | undefined): MessageText | undefined {
+  #findMismatch(message: CheckedFields, senderId: number | undefined): MessageText | undefined {
     if (senderId !== undefined && !this.#otherIds.has(senderId)) {
       const advice =
         this.#memberFiles.record.incarnationId === undefined
@@ -252,7 +252,7 @@ export class PeerGate {
     if (difference !== undefined) {
       const image = header.context as Image;
       const text = withFields`the peer at ${image.sourceIdentity} was rejected: it has ${difference}`;
-      this.#rejected.set(image, text);
+      this.#rejectedImages.set(image, text);
       this.#recordRejection(text);
       if (difference === OTHER_IDS || difference === OTHER_ENDPOINTS) {
         this.#awaitingList.add(image);
@@ -298,7 +298,7 @@ const OFFSETS = {
   markerEnd: 60,
 } as const;
 const TRAILER_LENGTH = 64;
-const MARKER = -0x2c51a3e7;
+const TRAILER_MARKER = -0x2c51a3e7;
 /** Sent instead of the endpoints hash if the sender accepts any endpoints. */
 const ANY_ENDPOINTS = 0;
 /** The result of `difference` if only the configurations differ, and the members can resolve that themselves. */
@@ -327,8 +327,8 @@ export class ClusterTrailer {
     this.buffer.putInt32(OFFSETS.clusterId, clusterId);
     this.buffer.putInt32(OFFSETS.appVersion, appVersion);
     this.buffer.putInt32(OFFSETS.timeUnit, ClusterTimeUnit[timeUnit]);
-    this.buffer.putInt32(OFFSETS.marker, MARKER);
-    this.buffer.putInt32(OFFSETS.markerEnd, MARKER);
+    this.buffer.putInt32(OFFSETS.marker, TRAILER_MARKER);
+    this.buffer.putInt32(OFFSETS.markerEnd, TRAILER_MARKER);
   }
 
   setConfiguration(configuration: MemberConfiguration): void {
@@ -413,7 +413,7 @@ export function settingsDifference(
     return withFields`a different cluster id (aeron.cluster.id): found=${found.clusterId} own=${own.clusterId}`;
   }
   const difference = formatDifference(own, found);
-  if (difference === undefined && mayGiveOtherResults(own, found.appVersion)) {
+  if (difference === undefined && mayComputeDifferently(own, found.appVersion)) {
     const versions = withFields`found=${formatVersion(found.appVersion)} own=${formatVersion(own.appVersion)}`;
     return withFields`a different minor app version (aeron.cluster.app.version): ${versions}; to upgrade, start all members on the old version, and then run on the leader: cluster-tool CLUSTER_DIR shutdown`;
   }
@@ -441,8 +441,8 @@ export function hasTrailer(buffer: AtomicBuffer, offset: number, length: number)
   const start = offset + length - TRAILER_LENGTH;
   return (
     start >= offset &&
-    buffer.view.getInt32(start + OFFSETS.marker, true) === MARKER &&
-    buffer.view.getInt32(start + OFFSETS.markerEnd, true) === MARKER
+    buffer.view.getInt32(start + OFFSETS.marker, true) === TRAILER_MARKER &&
+    buffer.view.getInt32(start + OFFSETS.markerEnd, true) === TRAILER_MARKER
   );
 }
 

@@ -49,7 +49,7 @@ export class ReplicaGate {
   readonly #dependencies: Pick<GateDependencies, 'membership' | 'onError'>;
   /** The standbys whose last message came with the key of a replica. */
   readonly #replicaIds = new Set<number>();
-  readonly #reported = new WeakSet<Image>();
+  readonly #reportedImages = new WeakSet<Image>();
 
   constructor(dependencies: Pick<GateDependencies, 'membership' | 'onError'>) {
     this.#dependencies = dependencies;
@@ -90,8 +90,8 @@ export class ReplicaGate {
   }
 
   #report(type: string, senderId: number | undefined, image: Image): void {
-    if (!this.#reported.has(image)) {
-      this.#reported.add(image);
+    if (!this.#reportedImages.has(image)) {
+      this.#reportedImages.add(image);
       const details = withFields`sender=${image.identity} message=${type} memberId=${senderId ?? 'none'}`;
       const text = withFields`the peer at ${image.sourceIdentity} is ignored: a replica key is valid only for a backup or a standby: ${details}`;
       this.#dependencies.onError(new AeronError('CLUSTER_PEER_REJECTED', text));

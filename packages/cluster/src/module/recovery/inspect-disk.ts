@@ -41,7 +41,7 @@ interface Range extends LogExtent {
 }
 
 /** A read-only view of the member's disk. */
-interface Disk {
+interface DiskView {
   readonly archive: ArchiveSession;
   readonly config: ConsensusModuleConfig;
   readonly platform: Pick<Platform, 'files'>;
@@ -57,7 +57,7 @@ export interface InspectedDisk extends DiskInfo {
 }
 
 /** Verifies the member's snapshots and log. Their recordings must have stopped. */
-export function* inspectDisk(disk: Disk): Task<InspectedDisk> {
+export function* inspectDisk(disk: DiskView): Task<InspectedDisk> {
   const { entries, terms } = disk.recordingLog;
   const { record } = disk.memberFiles;
   const recordingId = terms.at(-1)?.recordingId;
@@ -103,7 +103,7 @@ export function recordingIdentity({ originalChannel, startTimestamp }: Recording
 
 /** Verifies a snapshot set. @returns the first problem as a string, or else the files that the snapshots list. */
 export function* checkSnapshots(
-  { archive, config }: Disk,
+  { archive, config }: DiskView,
   { logPosition, recordingIds }: RecoveryBase,
 ): Task<string | FileLists> {
   const lists: FileLists[number][] = [];
@@ -121,7 +121,7 @@ export function* checkSnapshots(
 }
 
 function* checkFiles(
-  { config, platform }: Disk,
+  { config, platform }: DiskView,
   lists: FileLists,
 ): Task<Pick<InspectedDisk, 'intactFiles' | 'incompleteFiles'>> {
   let reason: string | undefined;
@@ -139,7 +139,7 @@ function* checkFiles(
 }
 
 /** Verifies the log. @param log the part of the log after the snapshots that the member would load. */
-export function* checkLog(disk: Disk, log: Range): Task<Partial<DiskInfo>> {
+export function* checkLog(disk: DiskView, log: Range): Task<Partial<DiskInfo>> {
   const { recordingId, startPosition } = log;
   try {
     const found =
@@ -161,7 +161,7 @@ export function* checkLog(disk: Disk, log: Range): Task<Partial<DiskInfo>> {
 }
 
 /** Pairs the last non-empty stored term with the term that actually begins at its position in the log. */
-function* readTermStart(disk: Disk, log: Range): Task<DiskInfo['terms']> {
+function* readTermStart(disk: DiskView, log: Range): Task<DiskInfo['terms']> {
   const stored = disk.recordingLog.terms.findLast((term) => term.termBaseLogPosition < log.stopPosition);
   if (stored === undefined || stored.termBaseLogPosition < log.startPosition) {
     return [];
@@ -173,7 +173,7 @@ function* readTermStart(disk: Disk, log: Range): Task<DiskInfo['terms']> {
 }
 
 /** Finds the last term that begins in the log after the stored commit position. The record may not have it. */
-function* readLastTerm(disk: Disk, log: Range): Task<DiskInfo['terms']> {
+function* readLastTerm(disk: DiskView, log: Range): Task<DiskInfo['terms']> {
   const startPosition = Math.max(log.startPosition, disk.memberFiles.record.commitPosition);
   const logged = (yield* readTerms(disk, { ...log, startPosition })).terms.at(-1);
   const stored =
@@ -182,7 +182,7 @@ function* readLastTerm(disk: Disk, log: Range): Task<DiskInfo['terms']> {
 }
 
 /** Finds the terms that begin in a range of the log, at most `maxCount` of them. */
-function* readTerms({ archive, config }: Disk, range: Range, maxCount = Number.POSITIVE_INFINITY) {
+function* readTerms({ archive, config }: DiskView, range: Range, maxCount = Number.POSITIVE_INFINITY) {
   const terms: LogTerm[] = [];
   const router = new SbeRouter(CLUSTER_SCHEMA, {
     NewLeadershipTermEvent: ({ leadershipTermId, termBaseLogPosition }) =>

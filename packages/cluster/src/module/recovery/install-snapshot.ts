@@ -25,7 +25,7 @@ import { type LogFormat, localLogChannel, publicationChannel } from '../log/log-
 import { snapshotStreamIds } from '../log/module-snapshot.ts';
 import { joinIncarnationWith } from './join-incarnation.ts';
 import type { RepairSpace } from './repair-space.ts';
-import type { Disk } from './start-dependencies.ts';
+import type { DiskAccess } from './start-dependencies.ts';
 import type { StartupFileRepair } from './startup-file-repair.ts';
 
 interface SnapshotInstall {
@@ -47,7 +47,7 @@ interface InstalledSnapshots {
 }
 
 /** Copies and installs the planned snapshots. @returns false if no member delivered them. */
-export function* installSnapshot(disk: Disk, installation: SnapshotInstall): Task<boolean> {
+export function* installSnapshot(disk: DiskAccess, installation: SnapshotInstall): Task<boolean> {
   const { memberFiles, platform, recordingLog } = disk;
   const { repairCause, plan, incarnationId, space, mayDiscard } = installation;
   if (repairCause.kind !== 'EMPTY') {
@@ -99,7 +99,7 @@ export function* installSnapshot(disk: Disk, installation: SnapshotInstall): Tas
  * @returns undefined if the copy failed, or does not fit on the disk.
  */
 function* fetchSnapshots(
-  disk: Disk,
+  disk: DiskAccess,
   { probeReplies, plan, files, space }: SnapshotInstall,
 ): Task<InstalledSnapshots | undefined> {
   const { archive, config, logger, onError, membership } = disk;
@@ -152,7 +152,7 @@ function* fetchSnapshots(
  *
  * @returns the id of the recording.
  */
-export function* createLog(disk: Disk, position: number, format: LogFormat | undefined): Task<number> {
+export function* createLog(disk: DiskAccess, position: number, format: LogFormat | undefined): Task<number> {
   const { aeron, archive, config, platform } = disk;
   const tags = [aeron.nextCorrelationId(), aeron.nextCorrelationId()] as const;
   const pending = addPublication(aeron, publicationChannel(disk, tags, position, format), config.logStreamId);
@@ -177,7 +177,7 @@ export function* createLog(disk: Disk, position: number, format: LogFormat | und
 }
 
 /** Deletes the recordings that an installation has replaced. Call it when the new log has caught up, and is durable. */
-export function* purgeRetired(disk: Disk): Task<void> {
+export function* purgeRetired(disk: DiskAccess): Task<void> {
   const { retiredRecordingIds } = disk.memberFiles.record;
   for (const id of yield* filterClusterRecordings(disk, retiredRecordingIds)) {
     if (!listedRecordingIds(disk).includes(id)) {
@@ -191,12 +191,12 @@ export function* purgeRetired(disk: Disk): Task<void> {
   );
 }
 
-function listedRecordingIds({ recordingLog }: Disk): number[] {
+function listedRecordingIds({ recordingLog }: DiskAccess): number[] {
   return recordingLog.entries.filter(({ type }) => type !== 'STANDBY_SNAPSHOT').map(({ recordingId }) => recordingId);
 }
 
 /** Keeps only the ids of the cluster's own recordings, because a corrupt file may name any other recording. */
-function* filterClusterRecordings({ archive, config }: Disk, recordingIds: readonly number[]): Task<number[]> {
+function* filterClusterRecordings({ archive, config }: DiskAccess, recordingIds: readonly number[]): Task<number[]> {
   const streamIds = [config.logStreamId, ...snapshotStreamIds(config)];
   const ids: number[] = [];
   for (const id of new Set(recordingIds)) {

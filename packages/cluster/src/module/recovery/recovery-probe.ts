@@ -55,7 +55,7 @@ export class RecoveryProbe {
    */
   readonly #probes = new Map<number, { probedIds: readonly number[]; reports: Map<number, LogStateReport> }>();
   /** The latest probes that timed out with replies missing, and how long they waited. */
-  #expired: { correlationId: number; reports: ReadonlyMap<number, LogStateReport>; waitNs: number }[] = [];
+  #expiredProbe: { correlationId: number; reports: ReadonlyMap<number, LogStateReport>; waitNs: number }[] = [];
   #waitNs: number;
 
   constructor(dependencies: ModuleDependencies, links: MemberLinks) {
@@ -114,7 +114,7 @@ export class RecoveryProbe {
       this.#probes.delete(correlationId);
     }
     if (reports.size < others.length) {
-      this.#expired = [...this.#expired.slice(1 - MAX_WAIT_TIMEOUTS), { correlationId, reports, waitNs }];
+      this.#expiredProbe = [...this.#expiredProbe.slice(1 - MAX_WAIT_TIMEOUTS), { correlationId, reports, waitNs }];
     }
     return filterByIncarnation([...reports.values()], memberFiles.record.incarnationId);
   }
@@ -122,7 +122,7 @@ export class RecoveryProbe {
   onMessage(message: LogStateReport | MemberMessage): void {
     if (message.type === 'LogStateReport') {
       this.#recordReport(message);
-      const expired = this.#expired.find(({ correlationId }) => correlationId === message.correlationId);
+      const expired = this.#expiredProbe.find(({ correlationId }) => correlationId === message.correlationId);
       if (expired?.reports.has(message.memberId) === false) {
         const maxWaitNs = MAX_WAIT_TIMEOUTS * this.#dependencies.config.electionTimeoutNs;
         this.#waitNs = Math.min(Math.max(this.#waitNs, 2 * expired.waitNs), maxWaitNs);

@@ -29,7 +29,7 @@ import type { InspectedDisk } from './inspect-disk.ts';
 import { installSnapshot } from './install-snapshot.ts';
 import { filterByIncarnation } from './recovery-probe.ts';
 import { RepairSpace } from './repair-space.ts';
-import type { Disk } from './start-dependencies.ts';
+import type { DiskAccess } from './start-dependencies.ts';
 import type { StartingMember } from './starting-member.ts';
 import { StartupFileRepair } from './startup-file-repair.ts';
 
@@ -62,7 +62,7 @@ export function requestInstall(dependencies: ModuleDependencies, repairCause: Re
  * any other cause, the task waits until it can repair the member.
  */
 export function* repairMember(
-  disk: Disk,
+  disk: DiskAccess,
   member: StartingMember,
   repairCause: RepairCause,
   logEnd: LogEnd | undefined,
@@ -117,7 +117,7 @@ export function* repairMember(
 }
 
 /** Terminates the member if the directory of its archive is gone. Only a restart of the archive creates it again. */
-function checkDirectory({ config, platform }: Disk, { kind }: RepairCause): void {
+function checkDirectory({ config, platform }: DiskAccess, { kind }: RepairCause): void {
   const path = config.storageDirectoryName;
   if (kind !== 'EMPTY' && path !== undefined && platform.files.kind(path) === 'none') {
     const text = withFields`the archive directory is missing; the next start repairs the member: path=${path}`;

@@ -14,11 +14,11 @@ import { type FileLists, filePath, namesOnDisk, serviceFilesDirectory } from '..
 import { describeRecording, purgeRecording, purgeSegments } from '../../recordings/archive-calls.ts';
 import { type ModuleDependencies, usableDiskBytes } from '../base/module-dependencies.ts';
 
-const SUBJECT = 'room';
+const READINESS_SUBJECT = 'room';
 /** The free space that a deletion needs, because the archive first writes the pending deletion to disk. */
 const DELETION_LENGTH = 16 * 1024;
 
-type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
+type DiskAccess = ModuleDependencies & { readonly archive: ArchiveSession };
 
 export class RepairSpace {
   /** Whether old recordings were deleted. If so, the member can't fall back on its old data. */
@@ -28,12 +28,12 @@ export class RepairSpace {
    * data.
    */
   spareRecordingIds: readonly number[] | undefined;
-  readonly #disk: Disk;
+  readonly #disk: DiskAccess;
   /** The snapshots whose files did not fit. */
   #tooLarge: { readonly logPosition: number; readonly lists: FileLists } | undefined;
   #isWaiting = false;
 
-  constructor(disk: Disk) {
+  constructor(disk: DiskAccess) {
     this.#disk = disk;
   }
 
@@ -86,13 +86,13 @@ export class RepairSpace {
     const { counters, onError, readiness, membership } = this.#disk;
     counters.diskLevel.set(fits ? DISK_OK : DISK_LOW);
     if (fits) {
-      readiness.clear(SUBJECT);
+      readiness.clear(READINESS_SUBJECT);
     } else if (!this.#isWaiting) {
       const problem = `the disk of member ${membership.memberId} has insufficient space for the cluster's data`;
       const details = withFields`neededBytes=${neededBytes} usableSpace=${usableDiskBytes(this.#disk)}`;
       const advice =
         'Delete data in the cluster, or give this member more disk space. The repair then continues automatically';
-      readiness.report(SUBJECT, 'STORAGE_SPACE', problem);
+      readiness.report(READINESS_SUBJECT, 'STORAGE_SPACE', problem);
       onError(new AeronError('STORAGE_SPACE', withFields`${problem}: ${details}. ${advice}`));
     }
     this.#isWaiting = !fits;

@@ -13,14 +13,18 @@ import type { CopiedFiles } from '../../recordings/copy-files.ts';
 import { readFileLists } from '../../recordings/snapshot-format.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import { checkLog, checkSnapshots } from './inspect-disk.ts';
-import type { Disk } from './start-dependencies.ts';
+import type { DiskAccess } from './start-dependencies.ts';
 
 function lengthIn(lists: FileLists, serviceId: number, name: string): number {
   return lists[serviceId]?.find((file) => file.name === name)?.length ?? 0;
 }
 
 /** Returns the positions of the snapshots to skip, so that the replay rewrites as much missing data as possible. */
-export function* snapshotsToSkip(disk: Disk, log: LogExtent, incomplete: CopiedFiles['incomplete']): Task<number[]> {
+export function* snapshotsToSkip(
+  disk: DiskAccess,
+  log: LogExtent,
+  incomplete: CopiedFiles['incomplete'],
+): Task<number[]> {
   const { entries, terms } = disk.recordingLog;
   const recordingId = terms.at(-1)?.recordingId ?? -1;
   const bases = recoveryBases(entries, log, disk.config.serviceCount);

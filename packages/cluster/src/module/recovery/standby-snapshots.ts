@@ -17,7 +17,7 @@ const MAX_WAITING = 64;
 const WRITE_WAIT_NS = 1e9;
 const WRITE_WAIT_COUNT = 10;
 /** An endpoint becomes part of a channel, so it must not contain further parameters. */
-const ENDPOINT = /^[\w.:%[\]-]{1,255}:\d{1,5}$/;
+const ENDPOINT_PATTERN = /^[\w.:%[\]-]{1,255}:\d{1,5}$/;
 
 type StandbySnapshot = Omit<RecordingLogEntry, 'type' | 'isValid'>;
 
@@ -30,7 +30,7 @@ interface Notification {
 /** The announced standby snapshots. Each enters the recording log once this member has committed its position. */
 export class StandbyNotifications {
   readonly #dependencies: ModuleDependencies;
-  readonly #waiting = new Set<Notification>();
+  readonly #pendingNotifications = new Set<Notification>();
 
   constructor(dependencies: ModuleDependencies) {
     this.#dependencies = dependencies;
@@ -44,19 +44,19 @@ export class StandbyNotifications {
     if (snapshots.length === 0 || !snapshots.every(isWellFormed)) {
       return 'invalid StandbySnapshot: each entry needs a recording id, a term, positions and an endpoint host:port';
     }
-    if (this.#waiting.size >= MAX_WAITING) {
+    if (this.#pendingNotifications.size >= MAX_WAITING) {
       return `too many standby snapshots are pending: max=${MAX_WAITING}`;
     }
-    this.#waiting.add({ snapshots, dueNs: undefined });
+    this.#pendingNotifications.add({ snapshots, dueNs: undefined });
     return undefined;
   }
 
   poll(commitPosition: number, nowNs: number): void {
-    for (const notification of this.#waiting) {
+    for (const notification of this.#pendingNotifications) {
       if (notification.snapshots.every(({ logPosition }) => logPosition <= commitPosition)) {
         notification.dueNs ??= nowNs + this.#dependencies.config.standbySnapshotNotificationProcessingDelayNs;
         if (nowNs >= notification.dueNs) {
-          this.#waiting.delete(notification);
+          this.#pendingNotifications.delete(notification);
           this.#store(notification.snapshots);
         }
       }
@@ -77,7 +77,7 @@ export class StandbyNotifications {
 function isWellFormed(snapshot: StandbySnapshot): boolean {
   const { recordingId, leadershipTermId, termBaseLogPosition, logPosition, archiveEndpoint } = snapshot;
   const numbers = [recordingId, leadershipTermId, termBaseLogPosition, logPosition];
-  return numbers.every((value) => Number.isSafeInteger(value) && value >= 0) && ENDPOINT.test(archiveEndpoint);
+  return numbers.every((value) => Number.isSafeInteger(value) && value >= 0) && ENDPOINT_PATTERN.test(archiveEndpoint);
 }
 
 /**

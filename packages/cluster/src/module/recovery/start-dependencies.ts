@@ -14,7 +14,7 @@ export const REPAIR_SUBJECT = 'repair';
 /** The reason for a repair whose cause is a full disk. No data is corrupt then, and waiting may not help. */
 export const DISK_FULL_REASON = 'the member cannot catch up: disk full';
 
-export type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
+export type DiskAccess = ModuleDependencies & { readonly archive: ArchiveSession };
 
 /** The parts through which a member talks to the other members. They exist for the member's whole lifetime. */
 export interface Peers {

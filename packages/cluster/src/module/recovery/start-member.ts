@@ -66,7 +66,7 @@ import { RecoveryProbe } from './recovery-probe.ts';
 import { canRepair, checkHasSource, noSourceError, repairMember } from './repair-member.ts';
 import { snapshotsToSkip } from './rewrite-files.ts';
 import { fetchStandbySnapshots } from './standby-snapshots.ts';
-import { DISK_FULL_REASON, type Disk, type Peers, REPAIR_SUBJECT } from './start-dependencies.ts';
+import { DISK_FULL_REASON, type DiskAccess, type Peers, REPAIR_SUBJECT } from './start-dependencies.ts';
 import { StartingMember } from './starting-member.ts';
 import { StartupFileRepair } from './startup-file-repair.ts';
 
@@ -173,7 +173,7 @@ export function* startMember(
       throw new AeronError('CLUSTER', withFields`the services loaded a snapshot at an unexpected position: ${details}`);
     }
     const serviceMonitor = new ServiceMonitor(aeron.countersReader, relevantIds);
-    const isHelloSent = state.timers.expiries.knowsPositions;
+    const isHelloSent = state.timers.expiries.hasPositions;
     if (isHelloSent) {
       const sendHello = (): void => sendServiceHello({ ...disk, serviceLink });
       sendHello();
@@ -189,7 +189,7 @@ export function* startMember(
 }
 
 /** Verifies the log and snapshots, and repairs them if needed. @throws AeronError if they can't be repaired. */
-function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
+function* recoverDisk(disk: DiskAccess, member: StartingMember): Task<void> {
   const { archive, memberFiles, onError, readiness, recordingLog } = disk;
   for (let installCount = 0; ; installCount++) {
     yield* withPolling(archive, stopRecordings(disk));
@@ -243,7 +243,11 @@ function* recoverDisk(disk: Disk, member: StartingMember): Task<void> {
  * Checks the service count against the newest snapshot. A new service needs the log from its start, and a missing
  * service would lose its state. @throws ConfigurationError, because the disk is intact and must not be repaired.
  */
-function checkServiceCount({ config, logger }: Disk, { entries, base }: InspectedDisk, { row }: DiskAssessment): void {
+function checkServiceCount(
+  { config, logger }: DiskAccess,
+  { entries, base }: InspectedDisk,
+  { row }: DiskAssessment,
+): void {
   const neededCount = snapshotServiceCount(entries.filter(({ isValid }) => isValid)) ?? 0;
   if (neededCount > config.serviceCount) {
     throw new ConfigurationError(
@@ -277,7 +281,7 @@ function checkServiceCount({ config, logger }: Disk, { entries, base }: Inspecte
  * Repairs corrupt files of the services from the other members, or arranges that the log rewrites them. The services
  * start even if some corruption remains, and keep requesting those parts.
  */
-function* repairFiles(disk: Disk, { intactFiles: lists, incompleteFiles, log }: InspectedDisk): Task<void> {
+function* repairFiles(disk: DiskAccess, { intactFiles: lists, incompleteFiles, log }: InspectedDisk): Task<void> {
   const reason = incompleteFiles === undefined ? yield* findFileCorruption(disk, lists) : undefined;
   if (reason === undefined || log === undefined) {
     return;
@@ -302,7 +306,7 @@ function* repairFiles(disk: Disk, { intactFiles: lists, incompleteFiles, log }: 
 }
 
 function* findFileCorruption(
-  { config, onError, platform }: Disk,
+  { config, onError, platform }: DiskAccess,
   lists: InspectedDisk['intactFiles'],
 ): Task<string | undefined> {
   let reason: string | undefined;
@@ -323,7 +327,7 @@ function* findFileCorruption(
  * Inspects the disk, and copies missing files of the services. That repair needs no quorum, because the member keeps
  * its snapshots and its log, and so loses nothing that it has acknowledged.
  */
-function* inspectAndCompleteFiles(disk: Disk, member: StartingMember): Task<InspectedDisk> {
+function* inspectAndCompleteFiles(disk: DiskAccess, member: StartingMember): Task<InspectedDisk> {
   const { archive, memberFiles, onError, readiness, membership } = disk;
   const inspect = () => withPolling(archive, restartOnCorruption(archive, inspectDisk(disk)));
   const info = yield* inspect();
@@ -341,7 +345,7 @@ function* inspectAndCompleteFiles(disk: Disk, member: StartingMember): Task<Insp
 }
 
 /** Stops the recordings that a killed module left active, so that they have a stop position. */
-function* stopRecordings({ archive, recordingLog }: Disk): Task<void> {
+function* stopRecordings({ archive, recordingLog }: DiskAccess): Task<void> {
   for (const { recordingId } of [...recordingLog.terms.slice(-1), ...recordingLog.snapshots]) {
     if ((yield* describeRecording(archive, recordingId))?.stopPosition === NULL_VALUE) {
       yield* stopRecording(archive, recordingId);
@@ -350,7 +354,11 @@ function* stopRecordings({ archive, recordingLog }: Disk): Task<void> {
 }
 
 /** Applies the assessment to the member's files, once the member has decided to use its disk. */
-function* acceptDisk(disk: Disk, { unusable }: DiskInfo, { isUnverified, unstoredTerm }: DiskAssessment): Task<void> {
+function* acceptDisk(
+  disk: DiskAccess,
+  { unusable }: DiskInfo,
+  { isUnverified, unstoredTerm }: DiskAssessment,
+): Task<void> {
   const { memberFiles, platform } = disk;
   const isRejoining = memberFiles.record.isRejoining || (isUnverified === true && canRepair(disk));
   yield* memberFiles.storeInBackground({ repairCause: undefined, isRejoining });
@@ -369,7 +377,7 @@ function* acceptDisk(disk: Disk, { unusable }: DiskInfo, { isUnverified, unstore
  * the catalog entry of an empty recording.
  */
 function* openLog(
-  disk: Disk,
+  disk: DiskAccess,
   clusterFormat: LogFormat | undefined,
   keepsOrigin: boolean,
 ): Task<{ readonly recording: LogRecording; readonly startPosition: number }> {

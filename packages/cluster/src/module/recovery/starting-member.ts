@@ -25,7 +25,7 @@ import { ConfigurationExchange } from '../peers/configuration-exchange.ts';
 import type { InboxHandlers } from '../peers/member-inbox.ts';
 import { ClusterBootstrap } from './bootstrap-cluster.ts';
 import { filterByIncarnation } from './recovery-probe.ts';
-import type { Disk, Peers } from './start-dependencies.ts';
+import type { DiskAccess, Peers } from './start-dependencies.ts';
 import { WaitReporter } from './wait-reporter.ts';
 
 /** After this many election timeouts, all running voters are assumed to have replied. */
@@ -42,7 +42,7 @@ type NextProbe = () => Task<ProbeResult<LogStateReport>>;
 export class StartingMember {
   /** Whether a voter did not reply to the last recovery probe. */
   hasAwaitedMembers = false;
-  readonly #disk: Disk;
+  readonly #disk: DiskAccess;
   readonly #peers: Peers;
   readonly #configurations: ConfigurationExchange;
   readonly #bootstrap: ClusterBootstrap;
@@ -58,7 +58,7 @@ export class StartingMember {
   /** The `planStart` rule that made the last decision. */
   #row: StartRule | undefined;
 
-  constructor(disk: Disk, peers: Peers) {
+  constructor(disk: DiskAccess, peers: Peers) {
     const { membership } = disk;
     this.#disk = disk;
     this.#peers = peers;

@@ -12,14 +12,14 @@ import { ArchiveFileSource, type MemberArchive } from '../../recordings/file-sou
 import { memberSource } from '../../recordings/replicate.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
-type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
+type DiskAccess = ModuleDependencies & { readonly archive: ArchiveSession };
 
 /** The archives of the other members, voters first. */
 export function otherArchives({
   archive,
   config,
   membership,
-}: Pick<Disk, 'archive' | 'config' | 'membership'>): MemberArchive[] {
+}: Pick<DiskAccess, 'archive' | 'config' | 'membership'>): MemberArchive[] {
   const { ids } = membership.voters;
   return membership.others
     .toSorted((a, b) => Number(ids.includes(b.id)) - Number(ids.includes(a.id)))
@@ -27,14 +27,14 @@ export function otherArchives({
 }
 
 export class StartupFileRepair {
-  readonly #disk: Disk;
+  readonly #disk: DiskAccess;
   readonly #copier: FileCopier;
   #lastFailure = '';
   /** The data still missing after the last attempt. Set only if the snapshots' source responded throughout. */
   #lastMissingData: string | undefined;
 
   /** @param intact the files that this member is known to have. */
-  constructor(disk: Disk, intact: FileLists) {
+  constructor(disk: DiskAccess, intact: FileLists) {
     this.#disk = disk;
     this.#copier = new FileCopier(disk.platform, disk.config.servicesDirectoryName, intact);
   }

@@ -3,11 +3,11 @@
 import { type MessageText, withFields } from '@aeron/core/internal';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
-const SUBJECT = 'start';
+const READINESS_SUBJECT = 'start';
 const REPORT_DELAY_NS = 5e9;
 
 /** What the steps wait for, by the names that the start task yields. Any other step is reported by its name. */
-const AWAITED: Readonly<Record<string, string>> = {
+const WAIT_DESCRIPTIONS: Readonly<Record<string, string>> = {
   CONNECT_ARCHIVE: 'its archive to respond',
   LISTEN: 'aeron.cluster.bootstrap.delay to elapse',
   PROBE_MEMBERS: 'the other members to report their log state',
@@ -28,13 +28,13 @@ export class StepReporter {
     if (step !== this.#step || this.#readiness.hasFault) {
       this.#step = step;
       this.#sinceNs = nowNs;
-      this.#readiness.clear(SUBJECT);
+      this.#readiness.clear(READINESS_SUBJECT);
     } else if (step !== undefined && nowNs - this.#sinceNs >= REPORT_DELAY_NS) {
-      this.#readiness.report(SUBJECT, 'WAITING', describeStep(step));
+      this.#readiness.report(READINESS_SUBJECT, 'WAITING', describeStep(step));
     }
   }
 }
 
 function describeStep(step: string): MessageText {
-  return withFields`startup is waiting for ${AWAITED[step] ?? 'a step to complete'}: step=${step}`;
+  return withFields`startup is waiting for ${WAIT_DESCRIPTIONS[step] ?? 'a step to complete'}: step=${step}`;
 }

@@ -11,7 +11,7 @@ import { fileFix, isFileCorruption } from '../../files/service-file-list.ts';
 import { CONSENSUS_SUBJECT } from '../../status/readiness.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
-const SUBJECT = 'wait';
+const READINESS_SUBJECT = 'wait';
 /** A reason is reported only after this many consecutive probes agree, because one probe is not a consistent view. */
 const PROBE_COUNT = 3;
 
@@ -37,7 +37,7 @@ export class WaitReporter {
       return;
     }
     const isIntact = info.repairCause === undefined || info.repairCause.kind === 'EMPTY';
-    readiness.report(SUBJECT, code, text, code === 'WAITING_FOR_MEMBERS' && isIntact);
+    readiness.report(READINESS_SUBJECT, code, text, code === 'WAITING_FOR_MEMBERS' && isIntact);
     if (plainText(text) === this.#reportedText) {
       return;
     }
@@ -55,13 +55,13 @@ export class WaitReporter {
     this.#reportedText = '';
     const { readiness } = this.#dependencies;
     // The election may have to wait for the same members, so only its end shows that the problem is resolved.
-    if (readiness.textOf(SUBJECT) !== undefined) {
+    if (readiness.textOf(READINESS_SUBJECT) !== undefined) {
       readiness.report(
-        SUBJECT,
+        READINESS_SUBJECT,
         'WAITING',
         'it has the responses that it needs from the other members, but has not joined a leader yet',
       );
-      readiness.transfer(SUBJECT, CONSENSUS_SUBJECT);
+      readiness.transfer(READINESS_SUBJECT, CONSENSUS_SUBJECT);
     }
   }
 

@@ -97,7 +97,7 @@ export class BackupRequests {
       const isDone =
         stream.hasFailed ||
         this.#nowMs >= client.deadlineMs ||
-        (stream.reachesNewClient(nowNs) && this.#guard(client, () => this.#advance(request)));
+        (stream.reachesNewClient(nowNs) && this.#guard(client, () => this.#advanceRequest(request)));
       if (isDone) {
         stream.close();
       }
@@ -137,7 +137,7 @@ export class BackupRequests {
   }
 
   /** Authenticates, authorises and serves a request, step by step. @returns whether it is done. */
-  #advance({ name, client, serve }: PendingBackupRequest): boolean {
+  #advanceRequest({ name, client, serve }: PendingBackupRequest): boolean {
     const { authorisationService, view } = this.#dependencies;
     const { correlationId, principal, rejection, sessionId: clusterSessionId } = client;
     if (rejection !== undefined) {
@@ -192,7 +192,7 @@ export class BackupRequests {
         isSeeded: recordingLog.entries.some(isSeed),
         directory: Buffer.from(config.servicesDirectoryName),
       }) &&
-      stream.send('BackupSummary', { correlationId, ...this.#summary() }) &&
+      stream.send('BackupSummary', { correlationId, ...this.#createSummary() }) &&
       stream.send('BackupResponse', {
         correlationId,
         logRecordingId: term.recordingId,
@@ -209,7 +209,7 @@ export class BackupRequests {
     );
   }
 
-  #summary(): Omit<BackupSummaryFields, 'correlationId'> {
+  #createSummary(): Omit<BackupSummaryFields, 'correlationId'> {
     const { memberFiles, recordingLog } = this.#dependencies;
     const { terms } = memberFiles.summary.copy();
     const { aheadMs = 0, endPosition: aheadEndPosition = -1 } = memberFiles.record.timeAhead ?? {};

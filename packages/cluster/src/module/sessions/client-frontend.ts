@@ -25,34 +25,34 @@ interface ClientTargets extends Omit<ReaderLinks, 'admission'> {
 
 export class ClientFrontend {
   readonly ingress: Ingress;
-  readonly connecting: ConnectingClients;
+  readonly connectingClients: ConnectingClients;
   readonly readers: Readers;
   readonly admission: Admission;
   readonly replyPort: ReplyPort | undefined;
   readonly #isOpen: (clusterSessionId: number) => boolean;
-  readonly #open: OpenClients;
-  readonly #relayed: RelayedClients;
+  readonly #openClients: OpenClients;
+  readonly #relayedClients: RelayedClients;
   readonly #requests: ClientRequests;
-  readonly #unused: UnusedStreams;
+  readonly #unusedStreams: UnusedStreams;
 
   constructor(shared: SessionDependencies, clientTargets: ClientTargets, trySnapshot: () => boolean) {
     const { queries, changes, ingressJob, ...links } = clientTargets;
     const warnings = new PeerQuotas('MODULE_WARNINGS', shared.counters.limits.MODULE_WARNINGS);
     const dependencies = { ...shared, warn: peerWarner(warnings, shared.platform.clock, shared.onError) };
-    this.#open = new OpenClients(dependencies);
-    this.connecting = new ConnectingClients(dependencies, (client) => this.#open.add(client));
+    this.#openClients = new OpenClients(dependencies);
+    this.connectingClients = new ConnectingClients(dependencies, (client) => this.#openClients.add(client));
     const admission = new Admission(shared, links.serviceLink, queries, ingressJob);
     this.admission = admission;
     this.readers = new Readers(dependencies, { ...links, admission });
     this.#isOpen = (id) => shared.state.sessions.isOpen(id) || this.readers.isOpen(id);
-    this.#relayed = new RelayedClients(shared, this.#open, admission);
-    this.#unused = new UnusedStreams(dependencies, this.#open, this.connecting, this.readers);
+    this.#relayedClients = new RelayedClients(shared, this.#openClients, admission);
+    this.#unusedStreams = new UnusedStreams(dependencies, this.#openClients, this.connectingClients, this.readers);
     const targets = {
-      unused: this.#unused,
-      connecting: this.connecting,
-      open: this.#open,
+      unused: this.#unusedStreams,
+      connecting: this.connectingClients,
+      open: this.#openClients,
       readers: this.readers,
-      relayed: this.#relayed,
+      relayed: this.#relayedClients,
       queries,
       admission,
       changes,
@@ -65,7 +65,7 @@ export class ClientFrontend {
 
   /** Whether no client is connecting, and no client is waiting for a session event. */
   get isIdle(): boolean {
-    return this.connecting.isIdle && this.#open.isIdle && !this.readers.isBusy;
+    return this.connectingClients.isIdle && this.#openClients.isIdle && !this.readers.isBusy;
   }
 
   /** Opens ingress after an election. A follower only redirects clients to the leader. */
@@ -78,46 +78,46 @@ export class ClientFrontend {
     readonly isStartup: boolean;
     readonly nowNs: number;
   }): void {
-    this.#open.onElectionCompleted();
+    this.#openClients.onElectionCompleted();
     this.#requests.isBetweenTerms = false;
     if (isLeader || !this.readers.isServing) {
       this.ingress.open(isLeader);
     }
     // Open the ingress first, so that it listens before any client discovers this leader and sends a SETUP frame.
     if (isLeader) {
-      this.#open.onBecomeLeader(nowNs / NS_PER_MS, isStartup);
+      this.#openClients.onBecomeLeader(nowNs / NS_PER_MS, isStartup);
     }
     this.readers.onElectionCompleted();
   }
 
   /** Call it every few milliseconds, on a leader that may append to the log. */
   pollSessions(nowNs: number): number {
-    this.#relayed.sendUnsent();
-    return this.#open.poll(nowNs, this.ingress, this.#relayed);
+    this.#relayedClients.sendUnsent();
+    return this.#openClients.poll(nowNs, this.ingress, this.#relayedClients);
   }
 
   /** Call it every few milliseconds, in any role. */
   reviewCallers(nowNs: number): void {
     this.admission.review(nowNs, this.#isOpen);
-    this.#unused.review(nowNs, this.ingress);
+    this.#unusedStreams.review(nowNs, this.ingress);
   }
 
   sendPendingEvents(): void {
-    this.#open.sendPendingEvents();
+    this.#openClients.sendPendingEvents();
   }
 
   /** @returns whether the message was sent to the client. */
   sendBytes(clusterSessionId: number, bytes: Uint8Array): boolean {
-    return this.#open.get(clusterSessionId)?.stream.sendBytes(bytes) ?? false;
+    return this.#openClients.get(clusterSessionId)?.stream.sendBytes(bytes) ?? false;
   }
 
   /** Drops the clients, because the term has ended. A standby keeps its ingress open for its readers. */
   leaveTerm(): void {
     this.#requests.isBetweenTerms = true;
     this.admission.reset();
-    this.connecting.clear();
-    this.#relayed.clear();
-    this.#open.clear();
+    this.connectingClients.clear();
+    this.#relayedClients.clear();
+    this.#openClients.clear();
     if (!this.readers.isServing) {
       // Close the ingress after dropping the clients. Closing reports the ingress images as lost, which would otherwise
       // close the clients' sessions.

@@ -136,7 +136,7 @@ export class ConnectingClients {
     }
     const { length } = this.#clients;
     this.#addingCounts.clear();
-    this.#clients = this.#clients.filter((client) => !this.#advance(client, nowNs));
+    this.#clients = this.#clients.filter((client) => !this.#advanceClient(client, nowNs));
     return length - this.#clients.length;
   }
 
@@ -148,7 +148,7 @@ export class ConnectingClients {
   }
 
   /** Advances one client. @returns whether it got its final response. */
-  #advance(client: ConnectingClient, nowNs: number): boolean {
+  #advanceClient(client: ConnectingClient, nowNs: number): boolean {
     const { counters } = this.#dependencies;
     const { stream } = client;
     const nowMs = nowNs / NS_PER_MS;

@@ -90,7 +90,7 @@ export class FairAdmission {
     canProbe: boolean,
   ): void {
     // The delay matters only while a session waits, so it is measured only then.
-    if (canProbe && this.#probe === undefined && this.scheduler.throttled.size > 0) {
+    if (canProbe && this.#probe === undefined && this.scheduler.throttledAccounts.size > 0) {
       this.#probe = { route, positionOrQueryId, startNs: this.#dependencies.platform.clock.nanoTime() };
     }
     this.scheduler.onAdmitted(session, load, route, positionOrQueryId);
@@ -110,7 +110,7 @@ export class FairAdmission {
 
   /** Ends a pass over the ingress. If a session is still throttled, the services are asked for a progress report. */
   endPass(fragmentCount: number): void {
-    if (this.scheduler.throttled.size === 0) {
+    if (this.scheduler.throttledAccounts.size === 0) {
       return;
     }
     if (fragmentCount === 0) {
@@ -135,7 +135,7 @@ export class FairAdmission {
     this.#logPositions[serviceId] = logPosition;
     this.#queryIds[serviceId] = queryId;
     this.scheduler.onDone(Math.min(...this.#logPositions), Math.min(...this.#queryIds));
-    return this.scheduler.throttled.size > 0;
+    return this.scheduler.throttledAccounts.size > 0;
   }
 
   /** Once a second, updates the counters and removes unused accounts. */
@@ -151,7 +151,7 @@ export class FairAdmission {
         activeCallers.add(session.caller);
       } else {
         this.#sessions.delete(clusterSessionId);
-        this.scheduler.throttled.delete(session);
+        this.scheduler.throttledAccounts.delete(session);
       }
     }
     for (const caller of this.#callers.values()) {

@@ -236,7 +236,7 @@ export class FairScheduler {
   /** The estimated service time of all work that is admitted but not yet done. */
   inFlightNs = 0;
   /** The sessions whose next message waits. */
-  readonly throttled = new Set<SessionAccount>();
+  readonly throttledAccounts = new Set<SessionAccount>();
   readonly #maxInFlightNs: number;
   readonly #fairQueue = new FairQueue();
   readonly #queuedCallers = new Set<CallerAccount>();
@@ -264,7 +264,7 @@ export class FairScheduler {
   beginPass(nowNs: number): void {
     this.#nowNs = nowNs;
     this.#pass++;
-    if (this.throttled.size > 0 || this.#queuedCallers.size > 0) {
+    if (this.throttledAccounts.size > 0 || this.#queuedCallers.size > 0) {
       this.#rebuildQueue();
       this.#promoteOverdue();
     }
@@ -272,9 +272,9 @@ export class FairScheduler {
 
   /** Removes the waiting sessions that offered nothing in this pass, so that they don't block others. */
   removeInactive(): void {
-    for (const session of this.throttled) {
+    for (const session of this.throttledAccounts) {
       if (session.throttledPass !== this.#pass) {
-        this.throttled.delete(session);
+        this.throttledAccounts.delete(session);
       }
     }
   }
@@ -313,8 +313,8 @@ export class FairScheduler {
    */
   staysThrottled(session: SessionAccount): boolean {
     const staysThrottled =
-      this.throttled.size > 0 &&
-      this.throttled.has(session) &&
+      this.throttledAccounts.size > 0 &&
+      this.throttledAccounts.has(session) &&
       !(this.#hasCapacity() && this.#isWithinWindows(session));
     if (staysThrottled) {
       session.throttledPass = this.#pass;
@@ -336,7 +336,7 @@ export class FairScheduler {
   /** Marks the session as waiting, for example because the route to the services is back pressured. */
   throttle(session: SessionAccount): false {
     session.throttledPass = this.#pass;
-    this.throttled.add(session);
+    this.throttledAccounts.add(session);
     return false;
   }
 
@@ -354,7 +354,7 @@ export class FairScheduler {
       queue.last.next = admitted;
     }
     queue.last = admitted;
-    this.throttled.delete(session);
+    this.throttledAccounts.delete(session);
     this.#inFlightBytes += length;
     session.onAdmitted(callCount, length);
     session.caller.onAdmitted(callCount, length);
@@ -416,7 +416,7 @@ export class FairScheduler {
     }
     callers.clear();
     const slackPerSessionNs = this.inFlightNs < BUSY_NS + this.#delayNs ? SLACK_PER_SESSION_NS : 0;
-    for (const session of this.throttled) {
+    for (const session of this.throttledAccounts) {
       const { caller, pendingNs } = session;
       if (session.inFlightCount < this.windowOf(session)) {
         caller.pendingNs = caller.fairQueue.add(session) ? pendingNs : caller.pendingNs;
@@ -437,7 +437,7 @@ export class FairScheduler {
    * sessions.
    */
   #promoteOverdue(): void {
-    for (const session of this.throttled) {
+    for (const session of this.throttledAccounts) {
       session.caller.fairQueue.promoteIfOverdue(session, this.#nowNs);
       this.#fairQueue.promoteIfOverdue(session.caller, this.#nowNs);
     }

@@ -45,7 +45,7 @@ import type { UnusedStreams } from './unused-streams.ts';
  * exceed its own limit by one message of this size.
  */
 const MAX_BUFFER_BYTES = 32 * 1024 * 1024;
-const SUBJECT = 'ingress';
+const READINESS_SUBJECT = 'ingress';
 const RETRY_DELAY_NS = 1_000_000_000;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
 const NO_PRINCIPAL = new Uint8Array(0);
@@ -135,7 +135,7 @@ export class Ingress {
       }
     }
     this.#streams = [];
-    this.#dependencies.readiness.clear(SUBJECT);
+    this.#dependencies.readiness.clear(READINESS_SUBJECT);
   }
 
   /** @cold */
@@ -150,14 +150,18 @@ export class Ingress {
         stream.reader.registerJob(this.#job, stream.subscription);
       }
       if (this.#streams.every(({ subscription }) => subscription !== undefined)) {
-        this.#dependencies.readiness.clear(SUBJECT);
+        this.#dependencies.readiness.clear(READINESS_SUBJECT);
       }
     } catch (error) {
       // Retry the subscription, because the port may be in use only briefly.
       stream.pending = undefined;
       stream.retryAtNs = nowNs + RETRY_DELAY_NS;
       this.#dependencies.onError(toError(error));
-      this.#dependencies.readiness.report(SUBJECT, 'REGISTRATION', 'it cannot listen for clients; see its error log');
+      this.#dependencies.readiness.report(
+        READINESS_SUBJECT,
+        'REGISTRATION',
+        'it cannot listen for clients; see its error log',
+      );
     }
   }
 }
@@ -203,9 +207,9 @@ export class ClientRequests {
   /** Whether the member is between terms. Only a standby reads its ingress then, and has no leader to redirect to. */
   isBetweenTerms = false;
   readonly #dependencies: ClientDependencies;
-  readonly #open: OpenClients;
+  readonly #openClients: OpenClients;
   readonly #readers: Readers;
-  readonly #relayed: RelayedClients;
+  readonly #relayedClients: RelayedClients;
   readonly #queries: Queries;
   readonly #admission: Admission;
   readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, Header, void>;
@@ -226,11 +230,11 @@ export class ClientRequests {
   ) {
     const nowMs = (): number => dependencies.platform.clock.nanoTime() / NS_PER_MS;
     this.#dependencies = dependencies;
-    this.#open = open;
+    this.#openClients = open;
     this.#readers = readers;
     this.#queries = queries;
     this.#admission = admission;
-    this.#relayed = relayed;
+    this.#relayedClients = relayed;
     this.#trySnapshot = trySnapshot;
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       SessionConnectRequest: (message, header) => {
@@ -290,16 +294,16 @@ export class ClientRequests {
   /** Starts an ingress pass, and offers the gateways' queued messages. @returns how many were admitted. */
   beginPass(nowNs: number): number {
     this.#admission.beginPass(nowNs);
-    return this.#relayed.busyQueues.size > 0 ? this.#relayed.pollQueues() : 0;
+    return this.#relayedClients.busyQueues.size > 0 ? this.#relayedClients.pollQueues() : 0;
   }
 
   /** Ends an ingress pass. @returns whether a message is waiting, in which case the caller must keep polling. */
   endPass(fragmentCount: number): boolean {
     if (this.#hasBacklog && fragmentCount < this.#dependencies.config.ingressFragmentLimit) {
-      this.#hasBacklog = this.#open.onIngressRead();
+      this.#hasBacklog = this.#openClients.onIngressRead();
     }
     this.#admission.endPass(fragmentCount);
-    const isWaiting = this.#hasDeferred || this.#relayed.busyQueues.size > 0;
+    const isWaiting = this.#hasDeferred || this.#relayedClients.busyQueues.size > 0;
     this.#hasDeferred = false;
     return isWaiting;
   }
@@ -326,7 +330,7 @@ export class ClientRequests {
   }
 
   onIngressLost(imageId: number): void {
-    this.#open.onIngressLost(imageId);
+    this.#openClients.onIngressLost(imageId);
     this.#readers.open.onIngressLost(imageId);
   }
 
@@ -337,7 +341,7 @@ export class ClientRequests {
     const image = header.context as Image;
     const payloadLength = length - SESSION_HEADER_LENGTH;
     const incoming = { clusterSessionId, image, buffer, offset: offset + SESSION_HEADER_LENGTH, length: payloadLength };
-    const relayQueue = this.#relayed.relayQueues.get(clusterSessionId);
+    const relayQueue = this.#relayedClients.relayQueues.get(clusterSessionId);
     const senderId = relayQueue?.gateway.clusterSessionId ?? clusterSessionId;
     if (relayQueue !== undefined && !state.sessions.isOpen(clusterSessionId)) {
       return ControlledAction.CONTINUE;
@@ -358,7 +362,7 @@ export class ClientRequests {
     const isQuery = timestamp === QUERY_MARK && this.#queries.accepts(payloadLength);
     let isConsumed: boolean;
     if (relayQueue !== undefined) {
-      isConsumed = this.#relayed.onMessage(relayQueue, incoming, isQuery);
+      isConsumed = this.#relayedClients.onMessage(relayQueue, incoming, isQuery);
     } else if (timestamp === QUERY_MARK) {
       isConsumed = isQuery ? this.#admission.offerQuery(incoming) : this.#admission.offerMessage(incoming);
     } else {
@@ -367,7 +371,7 @@ export class ClientRequests {
     if (!isConsumed) {
       this.#hasDeferred = true;
       this.#hasBacklog = true;
-      this.#open.onThrottled(image);
+      this.#openClients.onThrottled(image);
     }
     return isConsumed ? ControlledAction.CONTINUE : ControlledAction.ABORT;
   }
@@ -390,7 +394,7 @@ export class ClientRequests {
     }
     const isOpen = state.sessions.isOpen(clusterSessionId);
     if (!isOpen) {
-      this.#open.onClosedSessionUsed(
+      this.#openClients.onClosedSessionUsed(
         clusterSessionId,
         (header.context as Image).identity,
         platform.clock.nanoTime() / NS_PER_MS,
@@ -405,7 +409,10 @@ export class ClientRequests {
    */
   #isFromOwner(clusterSessionId: number, header: Header): boolean {
     const image = header.context as Image;
-    if (this.#open.get(clusterSessionId)?.imageId === image.correlationId || this.#tryBind(clusterSessionId, image)) {
+    if (
+      this.#openClients.get(clusterSessionId)?.imageId === image.correlationId ||
+      this.#tryBind(clusterSessionId, image)
+    ) {
       return true;
     }
     const details = withFields`clusterSessionId=${clusterSessionId} sender=${image.identity}`;
@@ -417,22 +424,22 @@ export class ClientRequests {
   /** Binds a session from an earlier leader to the first ingress image whose sender may continue it. */
   #tryBind(clusterSessionId: number, image: Image, presentedSecret?: number | bigint): boolean {
     const session = this.#dependencies.state.sessions.get(clusterSessionId);
-    const isUnbound = session !== undefined && this.#open.get(clusterSessionId)?.imageId === undefined;
+    const isUnbound = session !== undefined && this.#openClients.get(clusterSessionId)?.imageId === undefined;
     if (!isUnbound || gatewayIdOf(session) !== undefined || !mayContinue(session, image.identity, presentedSecret)) {
       return false;
     }
-    this.#open.bind(clusterSessionId, image.correlationId);
+    this.#openClients.bind(clusterSessionId, image.correlationId);
     return true;
   }
 
   #onAdminRequest(message: AdminRequestFlyweight, header: Header): void {
     const { leadershipTermId, clusterSessionId, correlationId, requestType } = message;
-    const client = this.#open.get(clusterSessionId);
+    const client = this.#openClients.get(clusterSessionId);
     if (client === undefined || !this.#isOpen(leadershipTermId, clusterSessionId, header)) {
       return;
     }
     const [responseCode, text] = this.#respondToAdminRequest(requestType, client.principal, header);
-    this.#open.sendAdminResponse({
+    this.#openClients.sendAdminResponse({
       clusterSessionId,
       correlationId,
       requestType,
@@ -447,7 +454,7 @@ export class ClientRequests {
    */
   #onMemberRequest(message: MemberRequestFields, header: Header, changes: MemberChanges): void {
     const { leadershipTermId, clusterSessionId, correlationId } = message;
-    const client = this.#open.get(clusterSessionId);
+    const client = this.#openClients.get(clusterSessionId);
     if (client === undefined || !this.#isOpen(leadershipTermId, clusterSessionId, header)) {
       return;
     }
@@ -458,7 +465,7 @@ export class ClientRequests {
     const report: MemberReport | undefined =
       response?.code === 'DONE' ? { members: changes.members, memberId: response.memberId } : undefined;
     const code = response?.code === 'REJECTED' ? 'ERROR' : 'OK';
-    this.#open.sendAdminResponse({
+    this.#openClients.sendAdminResponse({
       clusterSessionId,
       correlationId,
       requestType: CHANGE_MEMBERS as AdminRequestType,

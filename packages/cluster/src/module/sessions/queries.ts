@@ -16,12 +16,12 @@ const QUERY_HEADER_LENGTH = SessionQueryFlyweight.computeLength(0);
 const NO_PAYLOAD = new Uint8Array(0);
 
 /** Why a query is sent. `validation` asks whether the payload may enter the log; `early` does so without waiting. */
-type Purpose = 'query' | 'validation' | 'early';
+type QueryPurpose = 'query' | 'validation' | 'early';
 
 interface ClientQuery {
   readonly clusterSessionId: number;
   readonly queryId: number;
-  readonly purpose: Purpose;
+  readonly purpose: QueryPurpose;
   readonly isDiskFull: boolean;
 }
 
@@ -90,7 +90,7 @@ export class Queries {
    */
   add(
     { clusterSessionId, buffer, offset, length }: QueryBytes,
-    purpose: Purpose,
+    purpose: QueryPurpose,
     isDiskFull = false,
   ): number | undefined {
     if (!this.rules.hasCapacity) {

@@ -39,7 +39,7 @@ export class Readers {
   readonly #dependencies: ClientDependencies;
   readonly #links: ReaderLinks;
   readonly #sessions: SessionTable;
-  readonly #rejected = new WeakSet<Image>();
+  readonly #rejectedImages = new WeakSet<Image>();
   /** When each recent request for a read position was sent, by its round number. */
   readonly #sentAtMs = new Map<number, number>();
   /** The last request's round number. It starts at random, so that late responses to an earlier process don't match. */
@@ -175,9 +175,9 @@ export class Readers {
    */
   #rejectIfUnknown(clusterSessionId: number, image: Image): void {
     const isUnknown = (this.#sessions.get(clusterSessionId) ?? this.#sessions.former(clusterSessionId)) === undefined;
-    if (this.#mayServe && isReaderId(clusterSessionId) && isUnknown && !this.#rejected.has(image)) {
+    if (this.#mayServe && isReaderId(clusterSessionId) && isUnknown && !this.#rejectedImages.has(image)) {
       const reason = `unknown reader session, the client must reconnect: clusterSessionId=${clusterSessionId}`;
-      this.#rejected.add(image);
+      this.#rejectedImages.add(image);
       image.reject(reason).catch((error) => this.#dependencies.warn(image.identity, () => toError(error)));
     }
   }

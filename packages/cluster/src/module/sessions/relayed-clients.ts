@@ -66,7 +66,7 @@ export class RelayedClients implements SessionWatcher {
   /** The non-empty queues. */
   readonly busyQueues = new Set<RelayQueue>();
   readonly #dependencies: SessionDependencies;
-  readonly #open: OpenClients;
+  readonly #openClients: OpenClients;
   readonly #admission: Admission;
   readonly #gateways = new Map<number, Gateway>();
   readonly #queueCounts = new Map<string, number>();
@@ -74,7 +74,7 @@ export class RelayedClients implements SessionWatcher {
 
   constructor(dependencies: SessionDependencies, open: OpenClients, admission: Admission) {
     this.#dependencies = dependencies;
-    this.#open = open;
+    this.#openClients = open;
     this.#admission = admission;
   }
 
@@ -125,7 +125,7 @@ export class RelayedClients implements SessionWatcher {
     const buffer = new AtomicBuffer(cloneMessage(incoming.buffer.bytes, incoming.offset, incoming.length));
     relayQueue.waiting.push({ incoming: { ...incoming, buffer, offset: 0 }, isQuery });
     this.busyQueues.add(relayQueue);
-    if (this.#count(relayQueue, WAITING_OVERHEAD_LENGTH + incoming.length) > MAX_CALLER_LENGTH) {
+    if (this.#addBytes(relayQueue, WAITING_OVERHEAD_LENGTH + incoming.length) > MAX_CALLER_LENGTH) {
       this.#dependencies.state.sessions.close(incoming.clusterSessionId, 'SERVICE_ACTION');
     }
     return true;
@@ -223,7 +223,7 @@ export class RelayedClients implements SessionWatcher {
     if (this.#dependencies.authenticator === ALLOW_ALL_AUTHENTICATOR) {
       return this.#isOpenToAll;
     }
-    const principal = this.#open.get(clusterSessionId)?.principal;
+    const principal = this.#openClients.get(clusterSessionId)?.principal;
     return principal && Buffer.from(principal).toString() === MEMBER_PRINCIPAL;
   }
 
@@ -233,7 +233,7 @@ export class RelayedClients implements SessionWatcher {
     return authenticator === ALLOW_ALL_AUTHENTICATOR && !isSecure(aeron);
   }
 
-  #nameRejection(caller: string): Notice | undefined {
+  #nameRejection(caller: string): RelayNotice | undefined {
     const isClient = isValidName(caller) && caller !== MEMBER_PRINCIPAL && !caller.startsWith('hex:');
     if (caller === '' ? this.#isOpenToAll : isClient) {
       return undefined;
@@ -242,7 +242,7 @@ export class RelayedClients implements SessionWatcher {
     return { code: RelayCode.REJECTED, text };
   }
 
-  #limitRejection(caller: string): Notice | undefined {
+  #limitRejection(caller: string): RelayNotice | undefined {
     const { relayedCount } = this.#dependencies.state.sessions;
     const ownCount = this.#queueCounts.get(caller) ?? 0;
     if (relayedCount < MAX_SESSION_COUNT && ownCount < MAX_CALLER_SESSION_COUNT) {
@@ -305,14 +305,17 @@ export class RelayedClients implements SessionWatcher {
   /** Removes the first `count` messages of a queue. */
   #dequeue(relayQueue: RelayQueue, count: number): void {
     const removed = relayQueue.waiting.splice(0, count);
-    this.#count(relayQueue, -removed.reduce((sum, { incoming }) => sum + WAITING_OVERHEAD_LENGTH + incoming.length, 0));
+    this.#addBytes(
+      relayQueue,
+      -removed.reduce((sum, { incoming }) => sum + WAITING_OVERHEAD_LENGTH + incoming.length, 0),
+    );
     if (relayQueue.waiting.length === 0) {
       this.busyQueues.delete(relayQueue);
     }
   }
 
   /** Adds to the caller's queued bytes, and tells the gateway to throttle or resume it. @returns the new total. */
-  #count({ gateway, caller }: RelayQueue, changeLength: number): number {
+  #addBytes({ gateway, caller }: RelayQueue, changeLength: number): number {
     const queue = gateway.callers.get(caller) ?? { length: 0, isHeld: false };
     queue.length += changeLength;
     this.#waitingLength += changeLength;
@@ -329,7 +332,7 @@ export class RelayedClients implements SessionWatcher {
     return queue.length;
   }
 
-  #send(gateway: Gateway, { code, connectionId = NULL_VALUE, relayedSessionId = NULL_VALUE, text }: Notice): void {
+  #send(gateway: Gateway, { code, connectionId = NULL_VALUE, relayedSessionId = NULL_VALUE, text }: RelayNotice): void {
     const { leadershipTermId } = this.#dependencies.view;
     const { clusterSessionId } = gateway;
     const detail = new TextEncoder().encode(text);
@@ -338,14 +341,14 @@ export class RelayedClients implements SessionWatcher {
   }
 
   #flush({ clusterSessionId, unsent }: Gateway): void {
-    const stream = this.#open.get(clusterSessionId)?.stream;
+    const stream = this.#openClients.get(clusterSessionId)?.stream;
     while (unsent[0] !== undefined && stream?.send('RelayEvent', unsent[0])) {
       unsent.shift();
     }
   }
 }
 
-interface Notice {
+interface RelayNotice {
   readonly code: RelayCode;
   readonly connectionId?: number;
   readonly relayedSessionId?: number;

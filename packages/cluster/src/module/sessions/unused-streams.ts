@@ -18,7 +18,7 @@ import type { Readers } from './readers.ts';
  */
 const TIMEOUT_NS = 10e9;
 const REVIEW_INTERVAL_NS = 1e9;
-const REASON = `the stream has no cluster session, so the client must reconnect: timeoutMs=${TIMEOUT_NS / NS_PER_MS}`;
+const UNUSED_STREAM_REASON = `the stream has no cluster session, so the client must reconnect: timeoutMs=${TIMEOUT_NS / NS_PER_MS}`;
 
 interface StreamUsage {
   /** Set to Infinity after the image is rejected. */
@@ -28,8 +28,8 @@ interface StreamUsage {
 
 export class UnusedStreams {
   readonly #dependencies: ClientDependencies;
-  readonly #open: OpenClients;
-  readonly #connecting: ConnectingClients;
+  readonly #openClients: OpenClients;
+  readonly #connectingClients: ConnectingClients;
   readonly #readers: Readers;
   readonly #usageByImage = new WeakMap<Image, StreamUsage>();
   readonly #requestingImages = new WeakSet<Image>();
@@ -37,8 +37,8 @@ export class UnusedStreams {
 
   constructor(dependencies: ClientDependencies, open: OpenClients, connecting: ConnectingClients, readers: Readers) {
     this.#dependencies = dependencies;
-    this.#open = open;
-    this.#connecting = connecting;
+    this.#openClients = open;
+    this.#connectingClients = connecting;
     this.#readers = readers;
   }
 
@@ -53,11 +53,11 @@ export class UnusedStreams {
     }
     this.#reviewAtNs = nowNs + REVIEW_INTERVAL_NS;
     const readers = this.#readers;
-    const sessionSets = [this.#open, this.#connecting, readers.open, readers.connecting];
+    const sessionSets = [this.#openClients, this.#connectingClients, readers.open, readers.connecting];
     const usedIds = new Set(sessionSets.flatMap(({ imageIds }) => imageIds));
     // A follower has no sessions, but clients send it keep-alives, or all messages on a multi-destination channel.
     const countsMessages = this.#dependencies.view.role !== 'LEADER' && !readers.isServing;
-    const unbound = this.#open.unboundSessions;
+    const unbound = this.#openClients.unboundSessions;
     for (const image of ingress.images) {
       const usage = this.#usageByImage.get(image) ?? { deadlineNs: nowNs + TIMEOUT_NS, position: image.position };
       this.#usageByImage.set(image, usage);
@@ -81,7 +81,7 @@ export class UnusedStreams {
   #closeIfRead(image: Image, usage: StreamUsage): void {
     if (!image.isClosed && !image.hasUnread) {
       usage.deadlineNs = Number.POSITIVE_INFINITY;
-      image.reject(REASON).catch((error) => {
+      image.reject(UNUSED_STREAM_REASON).catch((error) => {
         if (!image.isClosed) {
           this.#dependencies.warn(image.identity, () => toError(error));
         }

@@ -22,10 +22,10 @@ import { invokeWithSyncLimit, type SimulatedPlatform, testLogger, wokenPlatform 
 import { MediaDriver } from '@aeron/driver';
 import { rejectNewerNode, withNodeDefaults } from '../../launcher/node-defaults.ts';
 import {
+  type Component,
   closeInReverse,
   flushBeforeClose,
   ignoreCleanExit,
-  type Part,
   startRestartable,
 } from '../../launcher/start-parts.ts';
 import { assembleModule } from '../../module/assemble-module.ts';
@@ -54,7 +54,7 @@ export interface MemberCode {
   readonly module: ConsensusModuleDependencies | undefined;
 }
 
-type InvokedPart = Part & { readonly invoker: AgentInvoker };
+type InvokedPart = Component & { readonly invoker: AgentInvoker };
 type CommonOptions = Pick<ConsensusModuleOptions, 'errorHandler' | 'logger' | 'platform' | 'properties'>;
 
 export interface NodeProcessPlan {
@@ -77,7 +77,7 @@ export class NodeProcess {
   readonly #timeline: Timeline;
   readonly #plan: NodeProcessPlan;
   readonly #platform: SimulatedPlatform;
-  readonly #parts: Part[] = [];
+  readonly #parts: Component[] = [];
   readonly #counters = new Map<ClusterCounterName, { counter: AtomicCounter; isCurrent: () => boolean }>();
   /** The number of busy duty cycles per part. Driver cycles count only if clients can observe their work. */
   readonly #busyCounts = { driver: 0, archive: 0, module: 0, service: 0 };
@@ -156,7 +156,7 @@ export class NodeProcess {
       this.#schedulePart('archive', await Archive.launch({ ...common, controlChannel, threadingMode: 'INVOKER' })),
     );
     let startCount = 0;
-    const planStart = (): (() => Promise<Part>)[] => {
+    const planStart = (): (() => Promise<Component>)[] => {
       // A process that was killed during a restart must not replace the next process's services.
       platform.process.assertAlive();
       return this.#memberStarts(common, startCount++ === 0 ? firstCode : createCode());
@@ -164,7 +164,7 @@ export class NodeProcess {
     this.#add(await startRestartable(planStart));
   }
 
-  #memberStarts(common: CommonOptions, { module, services }: MemberCode): (() => Promise<Part>)[] {
+  #memberStarts(common: CommonOptions, { module, services }: MemberCode): (() => Promise<Component>)[] {
     const modulePlan = planConsensusModule({ ...common, ...module });
     const serviceCount = Number(common.properties?.['aeron.cluster.service.count'] ?? services.length);
     return [
@@ -201,14 +201,14 @@ export class NodeProcess {
     name: PartName,
     part: InvokedPart,
     invoker: Pick<AgentInvoker, 'invoke' | 'isClosed'> = part.invoker,
-  ): Part {
+  ): Component {
     this.#platform.process.assertAlive();
     const unschedule = this.#schedule(name, invoker, this.#activityCounterOf(name));
     part.closed.then(unschedule, unschedule);
     return part;
   }
 
-  #add(part: Part): void {
+  #add(part: Component): void {
     this.#parts.push(part);
     part.closed.then(
       () => this.#end(undefined),

@@ -96,8 +96,8 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
 }
 
 const CLIENT_HOST = 'clients';
-const NODE = Expect.object('a cluster node', 'host', 'disk');
-const NODE_OR_CLIENTS = Expect.either(NODE, Expect.oneOf(CLIENT_HOST));
+const EXPECT_NODE = Expect.object('a cluster node', 'host', 'disk');
+const NODE_OR_CLIENTS = Expect.either(EXPECT_NODE, Expect.oneOf(CLIENT_HOST));
 const DELAY_MS = Expect.number(0, Number.MAX_SAFE_INTEGER);
 const POLL_INTERVAL_MS = 100;
 const DEFAULT_WAIT_MS = 60_000;
@@ -364,7 +364,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * @throws AeronError INVALID_ARGUMENT, for example if the release has a different number of services.
    */
   deploy(node: SimulatedNode<Service>, release: Release<Service>): void {
-    checkArgument('node', node, NODE);
+    checkArgument('node', node, EXPECT_NODE);
     this.#check('release', release);
     if (node.isRunning) {
       node.kill();
@@ -403,7 +403,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   /** Partitions these members from the others in both directions, until `heal`. Clients still reach all members. */
   partition(...group: readonly SimulatedNode[]): void {
     for (const node of group) {
-      checkArgument('group', node, NODE);
+      checkArgument('group', node, EXPECT_NODE);
     }
     this.note(`the network is partitioned: group=${group.map(({ host }) => host.name).join()}`);
     const addressesOf = (nodes: readonly SimulatedNode[]): string[] => nodes.flatMap(({ host }) => host.addresses);
@@ -419,7 +419,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /** Drops the live log and the catch-up replays that this member sends, until `heal`. Its heartbeats pass. */
   breakLogPath(from: SimulatedNode): void {
-    checkArgument('from', from, NODE);
+    checkArgument('from', from, EXPECT_NODE);
     this.note(`the log path is broken: from=${from.host.name}`);
     const logPorts = this.#members
       .flatMap(({ logEndpoint, catchupEndpoint }) => [logEndpoint, catchupEndpoint])
@@ -431,7 +431,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /** Drops the datagrams of more than `maxBytes` bytes that this member sends, until `heal`: an MTU black hole. */
   limitMtu(from: SimulatedNode, maxBytes: number): void {
-    checkArgument('from', from, NODE);
+    checkArgument('from', from, EXPECT_NODE);
     checkArgument('maxBytes', maxBytes, Expect.nonNegativeInteger);
     this.note(`large datagrams are dropped: from=${from.host.name} maxBytes=${maxBytes}`);
     this.world.network.filters.push(
@@ -447,7 +447,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /** Sets the one-way delay between this member and all other machines, until `heal`. */
   delayMember(node: SimulatedNode, delayMs: number): void {
-    checkArgument('node', node, NODE);
+    checkArgument('node', node, EXPECT_NODE);
     checkArgument('delayMs', delayMs, DELAY_MS);
     this.note(`${node.host.name} has high latency: delayMs=${delayMs}`);
     const others = [CLIENT_HOST, ...this.nodes.filter((other) => other !== node)] as const;
@@ -497,7 +497,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    */
   async inject(fault: FaultName, victim: SimulatedNode): Promise<void> {
     checkArgument('fault', fault, FAULT_NAME);
-    checkArgument('victim', victim, NODE);
+    checkArgument('victim', victim, EXPECT_NODE);
     await FAULTS[fault](this, victim);
   }
 

@@ -13,7 +13,7 @@ const TABLE_KEY = 'aeron.threads';
 /** The lowest id of a worker thread. It is above all process ids, so the two can't collide. */
 const FIRST_ID = 2 ** 31;
 /** Index of a random id offset, which keeps ids distinct across processes. (thread id, parent id) pairs follow. */
-const BASE = 0;
+const ID_BASE_INDEX = 0;
 const MAX_THREADS = 512;
 const FREE = 0;
 
@@ -23,7 +23,7 @@ function sharedTable(): Uint32Array {
   const inherited = getEnvironmentData(TABLE_KEY) as unknown as SharedArrayBuffer | undefined;
   const words = new Uint32Array(inherited ?? new SharedArrayBuffer((1 + 2 * MAX_THREADS) * 4));
   if (inherited === undefined) {
-    words[BASE] = FIRST_ID + randomInt(2 ** 30);
+    words[ID_BASE_INDEX] = FIRST_ID + randomInt(2 ** 30);
     // The cast is needed because `setEnvironmentData` accepts any cloneable value, although its type does not say so.
     setEnvironmentData(TABLE_KEY, words.buffer as unknown as number);
   }
@@ -32,7 +32,7 @@ function sharedTable(): Uint32Array {
 
 /** The id of the calling thread. The main thread has the id of its process. */
 export function portableThreadId(): number {
-  return isMainThread ? process.pid : (table[BASE] as number) + threadId;
+  return isMainThread ? process.pid : (table[ID_BASE_INDEX] as number) + threadId;
 }
 
 /** Whether this is the id of a worker thread, of any process. The operating system does not know such an id. */
@@ -45,7 +45,7 @@ export function isWorkerId(id: number): boolean {
  * worker is alive.
  */
 export function trackWorker(worker: Worker): void {
-  const id = (table[BASE] as number) + worker.threadId;
+  const id = (table[ID_BASE_INDEX] as number) + worker.threadId;
   for (let index = 1; index < table.length; index += 2) {
     if (Atomics.compareExchange(table, index, FREE, id) === FREE) {
       Atomics.store(table, index + 1, portableThreadId());

@@ -132,13 +132,13 @@ export class OpenRateLimiter {
 
 /** One serial task queue per name, so that a flood of tasks delays only the tasks with the same name. */
 export class SerialQueues {
-  readonly #last = new Map<string, Promise<unknown>>();
+  readonly #lastCalls = new Map<string, Promise<unknown>>();
 
   run<Result>(name: string, task: () => Promise<Result>): Promise<Result> {
-    const result: Promise<Result> = (this.#last.get(name) ?? Promise.resolve())
+    const result: Promise<Result> = (this.#lastCalls.get(name) ?? Promise.resolve())
       .then(task, task)
-      .finally(() => this.#last.get(name) === result && this.#last.delete(name));
-    this.#last.set(name, result);
+      .finally(() => this.#lastCalls.get(name) === result && this.#lastCalls.delete(name));
+    this.#lastCalls.set(name, result);
     return result;
   }
 }

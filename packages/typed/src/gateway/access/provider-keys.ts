@@ -86,7 +86,7 @@ class FetchedKeys implements ProviderKeys {
   readonly #onError: OnError;
   readonly #keys: ReturnType<typeof createRemoteJWKSet>;
   #fetchedMs = Number.NEGATIVE_INFINITY;
-  #fetching: Promise<boolean> | undefined;
+  #fetchPromise: Promise<boolean> | undefined;
   /** The next fetch, which has not started yet. All waiting verifications share it. */
   #nextFetch: Promise<boolean> | undefined;
   #isDown = false;
@@ -105,8 +105,8 @@ class FetchedKeys implements ProviderKeys {
   refresh(): Promise<boolean> {
     const timeout = () => sleep(MAX_WAIT_MS, false, { ref: false });
     // At startup, join the first fetch, so that clients that connect together don't wait for the cool-down.
-    if (!this.#keys.fresh && this.#fetching !== undefined) {
-      return Promise.race([this.#fetching, timeout()]);
+    if (!this.#keys.fresh && this.#fetchPromise !== undefined) {
+      return Promise.race([this.#fetchPromise, timeout()]);
     }
     this.#nextFetch ??= Promise.race([this.#fetchSerially(), timeout()]);
     return this.#nextFetch;
@@ -122,12 +122,12 @@ class FetchedKeys implements ProviderKeys {
   }
 
   async #fetchSerially(): Promise<boolean> {
-    await this.#fetching;
+    await this.#fetchPromise;
     await sleep(Math.max(0, this.#fetchedMs + COOLDOWN_MS - performance.now()), undefined, { ref: false });
     this.#nextFetch = undefined;
     this.#fetchedMs = performance.now();
-    this.#fetching = this.#fetch();
-    return this.#fetching;
+    this.#fetchPromise = this.#fetch();
+    return this.#fetchPromise;
   }
 
   async #fetch(): Promise<boolean> {
@@ -143,7 +143,7 @@ class FetchedKeys implements ProviderKeys {
       }
       this.#isDown = true;
     }
-    this.#fetching = undefined;
+    this.#fetchPromise = undefined;
     return !this.#isDown;
   }
 }

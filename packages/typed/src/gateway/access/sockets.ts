@@ -34,7 +34,7 @@ export class Sockets {
   readonly #maxCount: number;
   readonly #states = new Map<string, SocketState>();
   /** The unused connections of each network, oldest first. */
-  readonly #unused = new Map<string, Set<SocketState>>();
+  readonly #unusedSockets = new Map<string, Set<SocketState>>();
 
   constructor(maxCount: number) {
     this.#maxCount = maxCount;
@@ -60,7 +60,7 @@ export class Sockets {
     if (this.#states.size <= this.#maxCount) {
       return true;
     }
-    const [oldest] = [...this.#unused.values()].reduce((largest, states) =>
+    const [oldest] = [...this.#unusedSockets.values()].reduce((largest, states) =>
       states.size > largest.size ? states : largest,
     );
     this.#drop(oldest);
@@ -85,7 +85,7 @@ export class Sockets {
 
   /** Closes the unused connections whose deadline has passed. */
   expire(nowMs: number): void {
-    for (const states of this.#unused.values()) {
+    for (const states of this.#unusedSockets.values()) {
       for (const socketState of states) {
         if (socketState.deadlineMs <= nowMs) {
           this.#drop(socketState);
@@ -108,16 +108,16 @@ export class Sockets {
 
   #addUnused(socketState: SocketState, durationMs: number): void {
     socketState.deadlineMs = performance.now() + durationMs;
-    this.#unused.set(
+    this.#unusedSockets.set(
       socketState.network,
-      (this.#unused.get(socketState.network) ?? new Set<SocketState>()).add(socketState),
+      (this.#unusedSockets.get(socketState.network) ?? new Set<SocketState>()).add(socketState),
     );
   }
 
   #removeUnused(socketState: SocketState): void {
-    const states = this.#unused.get(socketState.network);
+    const states = this.#unusedSockets.get(socketState.network);
     if (states?.delete(socketState) && states.size === 0) {
-      this.#unused.delete(socketState.network);
+      this.#unusedSockets.delete(socketState.network);
     }
   }
 }

@@ -65,11 +65,11 @@ export interface Bearer {
 
 const ANONYMOUS: VerifiedToken = { token: '', caller: '', expiresMs: Number.POSITIVE_INFINITY };
 
-const EXPIRED = 'the token has expired';
+const EXPIRED_REASON = 'the token has expired';
 
 function unauthenticated(problem: string, caller?: string): CallError {
   const text = caller === undefined ? problem : `${problem}: caller=${caller}`;
-  return problem === EXPIRED ? new TransientRejection('expired', text) : rejection('UNAUTHENTICATED', text);
+  return problem === EXPIRED_REASON ? new TransientRejection('expired', text) : rejection('UNAUTHENTICATED', text);
 }
 
 /** Thrown if the token's signing key is not in the loaded peers file. */
@@ -86,7 +86,7 @@ export class Tokens {
   readonly #config: GatewayConfig;
   readonly #onError: OnError;
   readonly #peers: WatchedFiles<Map<string, PeerEntry & { verifyingKey?: KeyObject }>> | undefined;
-  readonly #revoked: WatchedFiles<Set<string>> | undefined;
+  readonly #revocationFiles: WatchedFiles<Set<string>> | undefined;
   readonly #providerKeys: ProviderKeys | undefined;
   readonly #bearers = new Map<Bearer, VerifiedToken>();
   /** Signature checks are queued per network, so that a flood of forged tokens delays only its own network. */
@@ -121,7 +121,7 @@ export class Tokens {
     this.#config = config;
     this.#onError = onError;
     this.#peers = peersFile === undefined ? undefined : new WatchedFiles([peersFile], peersOf);
-    this.#revoked = revokedFile === undefined ? undefined : new WatchedFiles([revokedFile], parseRevocations);
+    this.#revocationFiles = revokedFile === undefined ? undefined : new WatchedFiles([revokedFile], parseRevocations);
     this.#providerKeys = provider && providerKeys(provider.jwks, onError);
   }
 
@@ -164,7 +164,7 @@ export class Tokens {
 
   /** Checks for changed keys and revocations, and closes bearers with invalid tokens. Call it every second. */
   check(): void {
-    this.#revoked?.check(this.#onError);
+    this.#revocationFiles?.check(this.#onError);
     const hasNewProviderKeys = this.#providerKeys?.check();
     if (this.#peers?.check(this.#onError) || hasNewProviderKeys) {
       this.#cache = new Map();
@@ -187,9 +187,9 @@ export class Tokens {
   /** Checks everything that can change after the signature was verified, such as expiry and revocation. */
   #problemOf({ token, caller, expiresMs, id = '', key }: VerifiedToken, { address }: Bearer): string | undefined {
     if (Date.now() >= expiresMs) {
-      return EXPIRED;
+      return EXPIRED_REASON;
     }
-    if ([caller, id, signedPartOf(token)].some((name) => this.#revoked?.value.has(name))) {
+    if ([caller, id, signedPartOf(token)].some((name) => this.#revocationFiles?.value.has(name))) {
       return 'the token or its caller is revoked';
     }
     if (key === undefined) {
@@ -205,7 +205,7 @@ export class Tokens {
     if (entry.role !== 'client' || caller === 'member') {
       return 'only a key with the role client can issue tokens, and its name must not be "member"';
     }
-    return entry.addresses.length === 0 || isAmong(entry.addresses, address)
+    return entry.addresses.length === 0 || includesAddress(entry.addresses, address)
       ? undefined
       : `the peers file does not list the token's key for ${address}`;
   }
@@ -270,7 +270,9 @@ export class Tokens {
         throw error;
       }
       const hasExpired = (error as { code?: string }).code === 'ERR_JWT_EXPIRED';
-      throw unauthenticated(hasExpired ? EXPIRED : `the token is invalid: ${errorMessageOf(error).slice(0, 200)}`);
+      throw unauthenticated(
+        hasExpired ? EXPIRED_REASON : `the token is invalid: ${errorMessageOf(error).slice(0, 200)}`,
+      );
     }
   }
 
@@ -384,7 +386,7 @@ function toVerifiedToken(token: string, caller: string, { exp, jti }: JWTPayload
   return { token, caller, expiresMs, id: jti === undefined ? undefined : String(jti) };
 }
 
-function isAmong(addresses: readonly string[], address: string): boolean {
+function includesAddress(addresses: readonly string[], address: string): boolean {
   const list = new BlockList();
   for (const each of addresses) {
     list.addAddress(each, familyOf(each));

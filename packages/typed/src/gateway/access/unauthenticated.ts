@@ -63,14 +63,14 @@ export class Unauthenticated {
   /** The connections without a request that have not been paused yet. */
   readonly #reading = new Map<PendingConnection, Socket>();
   /** The paused connections of each network. The first network is resumed next. */
-  readonly #paused = new Map<string, Map<PendingConnection, Socket>>();
+  readonly #pausedSockets = new Map<string, Map<PendingConnection, Socket>>();
   /** The functions that start the TLS handshakes of congested networks. */
   readonly #handshakes = new FairQueue<() => void>();
   #hasAccepted = false;
   #iterationCount = 0;
   readonly #throttledNetworks = new Set<string>();
   /** The first connection in this event loop iteration that sent more than the header limit. */
-  #longArrival: { readonly network: string; readonly startMs: number } | undefined;
+  #oversizedArrival: { readonly network: string; readonly startMs: number } | undefined;
   #arrivalCount = 0;
   #immediate: NodeJS.Immediate | undefined;
 
@@ -128,7 +128,7 @@ export class Unauthenticated {
       return;
     }
     if (connection.socket.bytesRead > GATEWAY_LIMITS.headBytes) {
-      this.#longArrival ??= { network: connection.network, startMs: performance.now() };
+      this.#oversizedArrival ??= { network: connection.network, startMs: performance.now() };
     }
     this.#scheduleIteration();
     if (++this.#arrivalCount >= ARRIVALS_PER_ITERATION) {
@@ -144,8 +144,8 @@ export class Unauthenticated {
     if (network === undefined || charge === undefined) {
       return false;
     }
-    this.#paused.get(holder.network)?.get(holder)?.resume();
-    this.#paused.get(holder.network)?.delete(holder);
+    this.#pausedSockets.get(holder.network)?.get(holder)?.resume();
+    this.#pausedSockets.get(holder.network)?.delete(holder);
     network.holders.delete(holder);
     network.bytes -= charge.bytes;
     this.#bytes -= charge.bytes;
@@ -181,7 +181,7 @@ export class Unauthenticated {
   #pause(connection: PendingConnection, socket: Socket): void {
     const { network } = connection;
     this.#reading.delete(connection);
-    this.#paused.set(network, (this.#paused.get(network) ?? new Map()).set(connection, socket.pause()));
+    this.#pausedSockets.set(network, (this.#pausedSockets.get(network) ?? new Map()).set(connection, socket.pause()));
   }
 
   #throttleAfter(network: string, workMs: number): void {
@@ -200,14 +200,14 @@ export class Unauthenticated {
   }
 
   #onIteration(): void {
-    if (this.#longArrival !== undefined) {
-      this.#throttleAfter(this.#longArrival.network, performance.now() - this.#longArrival.startMs);
-      this.#longArrival = undefined;
+    if (this.#oversizedArrival !== undefined) {
+      this.#throttleAfter(this.#oversizedArrival.network, performance.now() - this.#oversizedArrival.startMs);
+      this.#oversizedArrival = undefined;
     }
     const isAccepting = this.#hasAccepted && ++this.#iterationCount % ACCEPT_ITERATION_COUNT !== 0;
     const mayRead = (network: string) =>
       !(this.#throttledNetworks.has(network) || (isAccepting && this.#isCongested(network)));
-    const next = [...this.#paused].find(([network]) => mayRead(network));
+    const next = [...this.#pausedSockets].find(([network]) => mayRead(network));
     this.#hasAccepted = false;
     this.#arrivalCount = 0;
     this.#immediate = undefined;
@@ -223,12 +223,12 @@ export class Unauthenticated {
     }
     const [network, connections] = next;
     const [first] = connections;
-    this.#paused.delete(network);
+    this.#pausedSockets.delete(network);
     if (first !== undefined) {
       const [connection, socket] = first;
       connections.delete(connection);
       socket.resume();
-      this.#paused.set(network, connections);
+      this.#pausedSockets.set(network, connections);
     }
   }
 }

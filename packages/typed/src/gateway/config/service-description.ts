@@ -25,7 +25,7 @@ interface SchemaExtensions {
   readonly jsonSchema?: { input(options: { target: string }): JsonSchema };
 }
 
-const TARGET = 'draft-2020-12';
+const JSON_SCHEMA_DIALECT = 'draft-2020-12';
 
 const tagged = (tag: string, text: object) => ({
   type: 'object' as const,
@@ -35,7 +35,7 @@ const tagged = (tag: string, text: object) => ({
 });
 
 /** JSON schemas for the tagged types of `http/json.ts`, keyed by the `expects` field of a Valibot schema. */
-const TAGGED = new Map([
+const TAGGED_TYPE_SCHEMAS = new Map([
   ['bigint', tagged('$bigint', { pattern: '^-?[0-9]+$' })],
   ['Date', tagged('$date', { format: 'date-time' })],
   ['Uint8Array', tagged('$bytes', { contentEncoding: 'base64' })],
@@ -62,12 +62,12 @@ function jsonSchemaOf(schema: Schema): JsonSchema {
     const converted =
       vendor === 'valibot'
         ? toJsonSchema(schema as Parameters<typeof toJsonSchema>[0], {
-            target: TARGET,
+            target: JSON_SCHEMA_DIALECT,
             typeMode: 'input',
             errorMode: 'ignore',
-            overrideSchema: ({ valibotSchema }) => structuredClone(TAGGED.get(valibotSchema.expects)),
+            overrideSchema: ({ valibotSchema }) => structuredClone(TAGGED_TYPE_SCHEMAS.get(valibotSchema.expects)),
           })
-        : (jsonSchema?.input({ target: TARGET }) ?? {
+        : (jsonSchema?.input({ target: JSON_SCHEMA_DIALECT }) ?? {
             description: `Its schema cannot be converted to JSON Schema: ${vendor}`,
           });
     const text = JSON.stringify({ ...converted, $schema: undefined }, (_, value) =>

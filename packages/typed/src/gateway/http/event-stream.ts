@@ -71,7 +71,7 @@ export class EventStream implements Peer, Task, EventUser {
   #events: Events[] = [];
   #encodedCount = 0;
   /** The encoded parts of the last read that are not written yet. */
-  #unsent: Uint8Array[] = [];
+  #unsentChunks: Uint8Array[] = [];
   /** The memory of the events that the cache has dropped, for which the caller is charged. */
   #droppedLength = 0;
 
@@ -133,7 +133,7 @@ export class EventStream implements Peer, Task, EventUser {
       const events = this.#events[this.#encodedCount];
       const bytes = events && this.#dependencies.cache.advance(events);
       if (bytes !== undefined) {
-        this.#unsent.push(bytes);
+        this.#unsentChunks.push(bytes);
         this.#encodedCount++;
       }
       if (this.#encodedCount < this.#events.length) {
@@ -147,7 +147,7 @@ export class EventStream implements Peer, Task, EventUser {
   }
 
   #write(): void {
-    const unsent = this.#unsent;
+    const unsent = this.#unsentChunks;
     const parts: Uint8Array[] = [];
     let capacity = WRITE_LENGTH;
     while (capacity > 0 && unsent.length > 0) {
@@ -167,7 +167,7 @@ export class EventStream implements Peer, Task, EventUser {
   }
 
   readonly #onSent = (): void => {
-    if (this.#unsent.length > 0) {
+    if (this.#unsentChunks.length > 0) {
       this.#dependencies.slices.queue(this);
     } else {
       this.#release();
@@ -181,7 +181,7 @@ export class EventStream implements Peer, Task, EventUser {
     }
     this.#exchange.chargeBytes(-this.#droppedLength);
     this.#events = [];
-    this.#unsent = [];
+    this.#unsentChunks = [];
     this.#encodedCount = 0;
     this.#droppedLength = 0;
   }
@@ -247,7 +247,7 @@ export class EventStream implements Peer, Task, EventUser {
     // would reconnect at a later position.
     const text = result.batches.length === 0 ? `${head}id: ${formatCheckpoint(result.next)}\n\n` : head;
     const { cache, slices } = this.#dependencies;
-    this.#unsent = text === '' ? [] : [Buffer.from(text)];
+    this.#unsentChunks = text === '' ? [] : [Buffer.from(text)];
     this.#events = result.batches.map((batch) => cache.acquire(this.#selection.topic, batch, this));
     cache.trim();
     const length = result.batches.reduce((sum, { records }) => sum + records.length, 0);

@@ -28,7 +28,7 @@ export class InputChecker {
   readonly #callerQueues = new SerialQueues();
   readonly #sharedQueue = new SerialQueues();
   /** The callers that are throttled after a slow check. */
-  readonly #throttled = new Map<string, Promise<unknown>>();
+  readonly #throttledCallers = new Map<string, Promise<unknown>>();
   #throttledUntilMs = 0;
 
   constructor(channelName: string) {
@@ -58,7 +58,7 @@ export class InputChecker {
       );
     const timer = setTimeout(onTimeout, DEFAULT_TIMEOUT_MS).unref();
     const enqueueCheck = async (): Promise<unknown> => {
-      await this.#throttled.get(caller);
+      await this.#throttledCallers.get(caller);
       return this.#sharedQueue.run('', () => this.#requestCheck(caller, createRequest, signal));
     };
     return this.#callerQueues.run(caller, enqueueCheck).finally(() => clearTimeout(timer));
@@ -87,8 +87,8 @@ export class InputChecker {
     const fullPauseMs = PAUSE_PER_WORK * durationMs;
     this.#throttledUntilMs = Math.min(startMs + durationMs + fullPauseMs, performance.now() + MAX_SHARED_PAUSE_MS);
     if (fullPauseMs > MAX_SHARED_PAUSE_MS) {
-      const resumed = pause(fullPauseMs, undefined, { ref: false }).then(() => this.#throttled.delete(caller));
-      this.#throttled.set(caller, resumed);
+      const resumed = pause(fullPauseMs, undefined, { ref: false }).then(() => this.#throttledCallers.delete(caller));
+      this.#throttledCallers.set(caller, resumed);
     }
     if (failure !== undefined) {
       throw rejection(failure.code, `${request.name}: ${failure.text.slice(0, MAX_ERROR_MESSAGE_LENGTH)}`);

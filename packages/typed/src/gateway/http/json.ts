@@ -15,7 +15,7 @@ const VALUE_HEAP_BYTES = 128;
 const [OPEN_BRACE, OPEN_BRACKET, CLOSE_BRACE, CLOSE_BRACKET, COMMA, COLON, QUOTE, BACKSLASH] = Buffer.from('{[}],:"\\');
 const [SPACE, DIGIT_9] = [0x20, 0x39];
 const MAX_INDEX_DIGITS = 6;
-const TAG = /^\$+(bytes|bigint|date|number)$/;
+const TAG_PATTERN = /^\$+(bytes|bigint|date|number)$/;
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
 /** The parser for each tag. A parser returns undefined for a malformed string. */
@@ -165,7 +165,7 @@ function fromJson(value: unknown, depth: number): unknown {
 
 function tagOf(value: object): string | undefined {
   const [first = '', second] = Array.isArray(value) ? [] : Object.keys(value);
-  return second === undefined && TAG.test(first) ? first : undefined;
+  return second === undefined && TAG_PATTERN.test(first) ? first : undefined;
 }
 
 function mapItems(value: object, depth: number, map: (item: unknown, depth: number) => unknown): unknown {
@@ -183,5 +183,5 @@ export function requireDepth(depth: number): void {
 
 /** Whether the name is a type tag, such as `$bigint`. */
 export function isTag(name: string): boolean {
-  return TAG.test(name);
+  return TAG_PATTERN.test(name);
 }

@@ -10,11 +10,11 @@ import { isTag, requireDepth, toJson } from './json.ts';
 /** One step decodes about this many bytes, or one longer string. */
 const STEP_LENGTH = 1024;
 /** Field strings are joined in groups of this size, because each separate string has a large memory overhead. */
-const JOIN_COUNT = 64;
+const JOIN_GROUP_SIZE = 64;
 const [FIXED_MAP, FIXED_ARRAY, ARRAY_16, MAP_16] = [0x80, 0x90, 0xdc, 0xde];
 const [STRING_16, STRING_32] = [0xda, 0xdb];
 const NIL = 0xc0;
-const MALFORMED = 'the stored value is not valid MessagePack';
+const MALFORMED_REASON = 'the stored value is not valid MessagePack';
 
 /** The approximate maximum ratio of JSON length to record length, for large records. */
 export const JSON_GROWTH = 8;
@@ -32,7 +32,7 @@ export function* packedToJson(bytes: Uint8Array, depth = 0): Steps<string> {
   }
   requireDepth(depth);
   if (depth === 0 && endOf(bytes, 0) !== bytes.length) {
-    throw new Error(MALFORMED);
+    throw new Error(MALFORMED_REASON);
   }
   yield;
   const items = bytes.subarray(marker < ARRAY_16 ? 1 : marker % 2 === 0 ? 3 : 5);
@@ -70,7 +70,7 @@ function* mapToJson(items: Uint8Array, depth: number): Steps<string> {
     const name = nameOf(items.subarray(start, keyEnd));
     end = endOf(items, keyEnd);
     onlyName = (onlyName ?? name) === name ? name : '';
-    if (fields.length === JOIN_COUNT) {
+    if (fields.length === JOIN_GROUP_SIZE) {
       parts.push(fields.splice(0).join());
     }
     fields.push(`${JSON.stringify(name)}:${yield* packedToJson(items.subarray(keyEnd, end), depth + 1)}`);
@@ -84,7 +84,7 @@ function nameOf(key: Uint8Array): string {
   const isLongString = key[0] === STRING_16 || key[0] === STRING_32;
   const name = key.length <= STEP_LENGTH || isLongString ? decode(key) : undefined;
   if ((typeof name !== 'string' && typeof name !== 'number') || name === '__proto__') {
-    throw new Error(MALFORMED);
+    throw new Error(MALFORMED_REASON);
   }
   return String(name);
 }
@@ -96,7 +96,7 @@ function endOf(bytes: Uint8Array, start: number): number {
 function decodeOrThrow(bytes: Uint8Array): unknown {
   const value = decode(bytes);
   if (value === undefined) {
-    throw new Error(MALFORMED);
+    throw new Error(MALFORMED_REASON);
   }
   return value;
 }

@@ -55,7 +55,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
   #connection: Connection | undefined;
   /** The number of `open` frames with unsent responses. It is limited in case the client does not read. */
   #openCount = 0;
-  #opening: Promise<void> | undefined;
+  #openPromise: Promise<void> | undefined;
   #unauthenticatedLength = 0;
   /**
    * The bytes received since the last complete message. Pings and pongs count too, because they can arrive in the same
@@ -175,7 +175,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
       if (isControl && hasTooManyValues(frame.subarray(1), MAX_CONTROL_VALUES)) {
         throw rejection('INVALID_MESSAGE', `a control frame has too many values: maxValues=${MAX_CONTROL_VALUES}`);
       }
-      if (!isBinary || frame[0] === OPEN_KIND || this.#opening === undefined) {
+      if (!isBinary || frame[0] === OPEN_KIND || this.#openPromise === undefined) {
         this.#onOpen(frame, isBinary);
       } else if (frame[0] === SPLIT_KIND) {
         this.#wantsParts = true;
@@ -197,7 +197,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
     if (++this.#openCount > GATEWAY_LIMITS.pipelinedCount) {
       throw rejection('LIMIT_REACHED', `too many tokens are awaiting verification: count=${this.#openCount}`);
     }
-    this.#opening = Promise.resolve(this.#opening)
+    this.#openPromise = Promise.resolve(this.#openPromise)
       .then(() => this.#open(open.token ?? undefined))
       .catch((error) => this.#fail(error));
   }

@@ -9,7 +9,7 @@ import type { Sessions } from './sessions.ts';
 import type { Task } from './time-slices.ts';
 
 /** The maximum number of unacknowledged queries. Any response acknowledges its query and all earlier ones. */
-const WINDOW_COUNT = 64;
+const MAX_UNACKED_QUERIES = 64;
 /** A read may be a long poll, so after this many unacknowledged queries, send a no-op with an immediate response. */
 const CONFIRM_COUNT = 16;
 /** An unused reader id, which makes `aeron.stop` a no-op. */
@@ -21,7 +21,7 @@ export class GatewayQueries {
    * The tasks waiting for window capacity. Their number is bounded: one per client read loop, and one stop per started
    * reader.
    */
-  readonly #waiting = new FairQueue<Task>();
+  readonly #queuedTasks = new FairQueue<Task>();
   #sentCount = 0;
   #confirmedCount = 0;
 
@@ -30,16 +30,16 @@ export class GatewayQueries {
   }
 
   get hasCapacity(): boolean {
-    return this.#sentCount - this.#confirmedCount < WINDOW_COUNT;
+    return this.#sentCount - this.#confirmedCount < MAX_UNACKED_QUERIES;
   }
 
   /** Runs one step of the task when the window has capacity and its caller is next. */
   wait(task: Task): void {
-    this.#waiting.add(task.caller, task);
+    this.#queuedTasks.add(task.caller, task);
   }
 
   cancel(task: Task): void {
-    this.#waiting.delete(task.caller, task);
+    this.#queuedTasks.delete(task.caller, task);
   }
 
   /** Sends a read. Requires `hasCapacity`. @returns a function that cancels the read. */
@@ -69,7 +69,7 @@ export class GatewayQueries {
 
   /** Discards all waiting and pending queries. Call it when the leader is lost. */
   reset(): void {
-    this.#waiting.clear();
+    this.#queuedTasks.clear();
     this.#confirmedCount = this.#sentCount;
   }
 
@@ -84,9 +84,9 @@ export class GatewayQueries {
 
   #onConfirmed(count: number): void {
     this.#confirmedCount = Math.max(this.#confirmedCount, count);
-    while (this.hasCapacity && !this.#waiting.isEmpty) {
-      const [caller, [task]] = this.#waiting.nextCaller();
-      this.#waiting.delete(caller, task as Task);
+    while (this.hasCapacity && !this.#queuedTasks.isEmpty) {
+      const [caller, [task]] = this.#queuedTasks.nextCaller();
+      this.#queuedTasks.delete(caller, task as Task);
       task?.step();
     }
   }

@@ -106,7 +106,7 @@ export class Sessions implements UpstreamListener {
   readonly #busyCallers = new Set<CallerSessions>();
   readonly #throttledCallers = new Set<string>();
   /** The connections for which the request to open or close a session has not been sent yet. */
-  readonly #unannounced = new Set<number>();
+  readonly #unannouncedIds = new Set<number>();
   #nextConnectionId = 0;
   #cancelRetry: (() => void) | undefined;
 
@@ -132,7 +132,7 @@ export class Sessions implements UpstreamListener {
       if (session.wasAnnounced) {
         this.#announce(connectionId);
       } else {
-        this.#unannounced.delete(connectionId);
+        this.#unannouncedIds.delete(connectionId);
       }
       if (--callerSessions.sessionCount === 0) {
         this.#byCaller.delete(callerSessions.caller);
@@ -197,7 +197,7 @@ export class Sessions implements UpstreamListener {
     this.#cancelRetry?.();
     this.#cancelRetry = undefined;
     this.#throttledCallers.clear();
-    this.#unannounced.clear();
+    this.#unannouncedIds.clear();
     for (const session of openSessions) {
       this.#detach(session);
     }
@@ -213,7 +213,7 @@ export class Sessions implements UpstreamListener {
     this.#byId.set(ownSessionId, this.ownSession);
     for (const session of this.#byConnection.values()) {
       session.lastId = isNewSession ? undefined : session.lastId;
-      this.#unannounced.add(session.connectionId);
+      this.#unannouncedIds.add(session.connectionId);
     }
     this.#sendAnnouncements();
   }
@@ -320,21 +320,21 @@ export class Sessions implements UpstreamListener {
    */
   #announce(connectionId: number): void {
     if (this.ownSession.id !== undefined) {
-      this.#unannounced.add(connectionId);
+      this.#unannouncedIds.add(connectionId);
       this.#sendAnnouncements();
     }
   }
 
   #sendAnnouncements(): void {
     const { upstream } = this;
-    for (const connectionId of this.#unannounced) {
+    for (const connectionId of this.#unannouncedIds) {
       const session = this.#byConnection.get(connectionId);
       const caller = session?.callerSessions.caller;
       if (!(caller === undefined ? upstream.closeSession(connectionId) : upstream.openSession(connectionId, caller))) {
         this.#retrySoon();
         return;
       }
-      this.#unannounced.delete(connectionId);
+      this.#unannouncedIds.delete(connectionId);
       if (session !== undefined) {
         session.wasAnnounced = true;
       }

@@ -135,7 +135,7 @@ export class SharedReads {
     } else {
       follower.requestIds.push(requestId);
       follower.requestMore?.();
-      this.#advance(follower);
+      this.#serveFollower(follower);
     }
     return true;
   }
@@ -163,7 +163,7 @@ export class SharedReads {
     for (const follower of owner.awaitsDrain ? [] : [...owner.followers.values()]) {
       if (!owner.awaitsDrain && owner.followers.delete(follower.id)) {
         owner.followers.set(follower.id, follower);
-        this.#advance(follower);
+        this.#serveFollower(follower);
       }
     }
   }
@@ -178,7 +178,7 @@ export class SharedReads {
   }
 
   /** Serves as many requests as the tail has messages for, and asks the leader for what is missing. */
-  #advance(follower: Follower): void {
+  #serveFollower(follower: Follower): void {
     while (follower.requestIds.length > 0 && follower.cancelQuery === undefined && !follower.owner.awaitsDrain) {
       const { cursor, shared } = follower;
       if (cursor === undefined || shared === undefined) {
@@ -255,7 +255,7 @@ export class SharedReads {
       }
       if (follower.cancelQuery === stop && (cancels.length === 0 || cursor.offset >= endOffset)) {
         stop();
-        this.#advance(follower);
+        this.#serveFollower(follower);
       }
     };
     const onOutcome = (outcome: Outcome): void => {
@@ -411,7 +411,7 @@ export class SharedReads {
     const { caller } = owner.session.callerSessions;
     const step = (): boolean => {
       follower.shared?.due.delete(follower);
-      this.#advance(follower);
+      this.#serveFollower(follower);
       return false;
     };
     const follower: Follower = {

@@ -36,7 +36,7 @@ import type { TopicDependencies, TopicHost } from './topic-host.ts';
 export type RecordFilter = (record: Buffer) => boolean;
 
 /** The fields of an input that say what the call is about. */
-interface Subject {
+interface CallSubject {
   readonly topic?: string;
   readonly consumer?: string | null;
 }
@@ -74,13 +74,13 @@ export class Guard {
     if (problem !== undefined) {
       reject('INVALID_INPUT', problem);
     }
-    const validInput = input as CallInput<Name> & Subject;
+    const validInput = input as CallInput<Name> & CallSubject;
     this.requirePermission(name, validInput);
     return validInput;
   }
 
   /** Requires the permission that `BUILT_IN_CALLS` lists for the call. The input must already be validated. */
-  requirePermission(name: BuiltInName, { topic, consumer = null }: Subject = {}): void {
+  requirePermission(name: BuiltInName, { topic, consumer = null }: CallSubject = {}): void {
     const { permission } = BUILT_IN_CALLS[name];
     if (permission === 'none' || permission === 'member' || permission === 'admin') {
       if (!this.#hasRole(permission)) {
@@ -118,7 +118,7 @@ export class Guard {
     }
     const isTrustedOwner =
       this.#isServiceManaged() || TOPIC_ACTIONS.some((permission) => this.#isGranted(permission, name));
-    return !isTrustedOwner && this.#has('create', name) ? 'contested' : 'foreign';
+    return !isTrustedOwner && this.#hasPermission('create', name) ? 'contested' : 'foreign';
   }
 
   /**
@@ -189,7 +189,7 @@ export class Guard {
       return this.#mayAccessEvents(permission, name, consumer);
     }
     return this.#permissionSetsOf(permission, name, consumer).some((permissionSet) =>
-      permissionSet.every((each) => this.#has(each, name.rootName)),
+      permissionSet.every((each) => this.#hasPermission(each, name.rootName)),
     );
   }
 
@@ -263,7 +263,7 @@ export class Guard {
   }
 
   /** Whether the caller has one permission on the topic with this name, which need not exist. */
-  #has(permission: TopicPermission, name: string): boolean {
+  #hasPermission(permission: TopicPermission, name: string): boolean {
     if ((this.#isReplica() && permission !== 'read') || (permission === 'create' && !this.#host.rules.hasTopics)) {
       return false;
     }
@@ -300,7 +300,7 @@ export class Guard {
   /** Throws the rejection. It reveals that a topic does not exist only to a caller that may create that topic. */
   #reject(permission: PermissionOnTopic, topic: string, consumer: string | null): never {
     const name = parseTopicName(topic);
-    if (!this.#topics.all.has(name.rootName) && this.#has('create', name.rootName)) {
+    if (!this.#topics.all.has(name.rootName) && this.#hasPermission('create', name.rootName)) {
       reject('UNKNOWN_TOPIC', `topic not found: topic=${topic}`);
     }
     const details = `action=${permission} topic=${topic}${consumer === null ? '' : ` consumer=${consumer}`} caller=${this.caller}`;
@@ -323,8 +323,8 @@ export class Guard {
     if (!this.#host.rules.hasTopics) {
       return 'This service has no topics besides its events';
     }
-    const mayRead = this.#has('read', rootName);
-    const missing = permissionSet.filter((each) => (mayRead ? !this.#has(each, rootName) : each !== 'share'));
+    const mayRead = this.#hasPermission('read', rootName);
+    const missing = permissionSet.filter((each) => (mayRead ? !this.#hasPermission(each, rootName) : each !== 'share'));
     if (missing.some((each) => !this.#allows('topics', { action: each, topic: rootName }, true))) {
       return "A permission function in the service's code denies this call";
     }

@@ -49,7 +49,7 @@ interface LeaderReads extends Partial<WorkReads> {
  */
 type LeaderEntry = readonly [type: typeof LEADER_ENTRY, subject: object, findings: object | null, isLeading: boolean];
 
-const SUBJECT = storedCodec<LeaderEntrySubject>({ owner: 'owner', topic: 'topic', consumer: 'consumer' });
+const SUBJECT_CODEC = storedCodec<LeaderEntrySubject>({ owner: 'owner', topic: 'topic', consumer: 'consumer' });
 
 const LEADER_READS = storedCodec<LeaderReads>({
   retention: [
@@ -105,7 +105,7 @@ export function offerLeaderEntries({ cluster, executor, state: { topics }, time 
       cluster.offerFromLeader(
         encode([
           LEADER_ENTRY,
-          SUBJECT.encode(subject),
+          SUBJECT_CODEC.encode(subject),
           encodedReads[index] ?? null,
           index < leadingCount,
         ] satisfies LeaderEntry),
@@ -119,7 +119,7 @@ export function onLeaderEntry(
   leaderEntry: LeaderEntry,
 ): void {
   const [, storedSubject, leaderReads, isLeading] = leaderEntry;
-  const subject = SUBJECT.decode(storedSubject);
+  const subject = SUBJECT_CODEC.decode(storedSubject);
   const { topics } = state;
   const { topic, consumer } = find(topics, subject);
   const { retention, messageIndex = null, deadLetters = [] } = LEADER_READS.decode(leaderReads ?? {});

@@ -8,7 +8,7 @@
 import { DISK_OK, type EntryTime } from '@aeron/cluster/internal';
 import { mixHashWord } from '@aeron/core/internal';
 import { type CallInput, type TakeResult, withReservedHeaders } from '@aeron/service-protocol/internal';
-import type { Work } from '../../machine/budgets.ts';
+import type { WorkMeter } from '../../machine/budgets.ts';
 import type { DeliveryContext, MessageLocation, PendingDeadLetter } from '../store/deliveries.ts';
 import { dispatch, type MessageSource } from '../store/dispatch.ts';
 import type { LeaderEntrySubject } from '../store/leader-entry-queue.ts';
@@ -36,7 +36,7 @@ const REDRIVE_ALLOWANCE = 1.2;
 export const AHEAD_LENGTH = 4 * 1024 ** 2;
 
 /** Where the next messages of a consumer come from. Redriven dead letters come first. */
-export interface Source {
+export interface DeliverySource {
   readonly topic: Topic;
   readonly messageIndex: MessageIndex;
   readonly endOffset: number;
@@ -57,7 +57,7 @@ export interface DeadLetterPart {
   readonly found: { readonly originOffset: number; readonly timeMs: number; readonly bytes: Uint8Array } | null;
 }
 
-export function sourceOf({ dead, deadOffset, messageIndex, deadLetterIndex }: SharedConsumer): Source {
+export function sourceOf({ dead, deadOffset, messageIndex, deadLetterIndex }: SharedConsumer): DeliverySource {
   return deadOffset < dead.redriveOffset
     ? { topic: dead, messageIndex: deadLetterIndex, endOffset: dead.redriveOffset }
     : { topic: dead.root, messageIndex, endOffset: dead.root.log.nextOffset };
@@ -114,13 +114,13 @@ export class SharedWork implements MessageSource {
   unseenCount = 0;
   readonly #topics: Topics;
   readonly #topic: RootTopic;
-  readonly #dead: DeadLetters;
+  readonly #deadLetters: DeadLetters;
   readonly #consumer: SharedConsumer;
   readonly #entryContext: EntryTime;
-  readonly #work: Work;
+  readonly #work: WorkMeter;
   readonly #workEnd: number;
   readonly #deadLetterDiskBytes: number;
-  #source: Source;
+  #source: DeliverySource;
   /** The topic's average message size, as a fraction of a span. */
   readonly #spanRatio: number;
 
@@ -134,7 +134,7 @@ export class SharedWork implements MessageSource {
     this.nowMs = entryContext.nowMs;
     this.#topics = state.topics;
     this.#topic = dead.root;
-    this.#dead = dead;
+    this.#deadLetters = dead;
     this.#consumer = consumer;
     this.#entryContext = entryContext;
     this.#work = state.work;
@@ -239,16 +239,16 @@ export class SharedWork implements MessageSource {
     scalars.isReset &&= deliveries.table.count > 0;
     this.#skipMissing();
     topics.ownerUsage.recountConsumer(consumer);
-    if (workers.open.size > 0 && topics.ownerUsage.mayLease(consumer) && !scalars.isReset) {
+    if (workers.available.size > 0 && topics.ownerUsage.mayLease(consumer) && !scalars.isReset) {
       this.#findUnseen();
       dispatch(deliveries, this);
       this.#skipMissing();
     }
     // Set the timer only if a worker has capacity. Otherwise the next take checks the delays again.
-    for (const { dueMs } of workers.open.size > 0 ? [deliveries.table.ready, deliveries.table.retries] : []) {
+    for (const { dueMs } of workers.available.size > 0 ? [deliveries.table.ready, deliveries.table.retries] : []) {
       this.#wakeAt(dueMs > this.nowMs ? dueMs : Number.POSITIVE_INFINITY);
     }
-    if (scalars.redrivenCount === 0 && this.#dead.doneOffset !== consumer.deadOffset) {
+    if (scalars.redrivenCount === 0 && this.#deadLetters.doneOffset !== consumer.deadOffset) {
       this.#onDeadLettersDone();
     }
     deliveries.table.shrink();
@@ -266,7 +266,7 @@ export class SharedWork implements MessageSource {
     const { deliveries } = consumer;
     const { topic, messageIndex } = this.#source;
     const { offset } = messageIndex;
-    const isRedriven = topic === this.#dead;
+    const isRedriven = topic === this.#deadLetters;
     const row = deliveries.add(offset, messageIndex.keyHash, messageIndex.length, isRedriven);
     const { flags, mark } = deliveries.table.columns;
     mark[row] = messageIndex.dueMsAt(offset, this.#topics.scalars.timeAheadMs);
@@ -292,7 +292,7 @@ export class SharedWork implements MessageSource {
   isRetained(row: number): boolean {
     const { deliveries } = this.#consumer;
     const { offset, flags } = deliveries.table.columns;
-    const storingTopic = flags[row] & IS_REDRIVEN ? this.#dead : this.#topic;
+    const storingTopic = flags[row] & IS_REDRIVEN ? this.#deadLetters : this.#topic;
     if (isStored(storingTopic, offset[row])) {
       return true;
     }
@@ -309,7 +309,7 @@ export class SharedWork implements MessageSource {
   }
 
   spanOf(offset: number, isRedriven: boolean): number {
-    return isRedriven ? -1 - Math.floor(offset * spanRatioOf(this.#dead)) : Math.floor(offset * this.#spanRatio);
+    return isRedriven ? -1 - Math.floor(offset * spanRatioOf(this.#deadLetters)) : Math.floor(offset * this.#spanRatio);
   }
 
   mayContinue(): boolean {
@@ -342,9 +342,9 @@ export class SharedWork implements MessageSource {
   /** Skips the dead letters that were deleted, and all messages whose loss an operator accepted. */
   #skipMissing(): void {
     const consumer = this.#consumer;
-    const { log, redriveOffset } = this.#dead;
+    const { log, redriveOffset } = this.#deadLetters;
     const deletedCount = Math.min(log.firstOffset, redriveOffset) - consumer.deadOffset;
-    if (deletedCount > 0 && inheritedAgeOf(this.#dead) !== null) {
+    if (deletedCount > 0 && inheritedAgeOf(this.#deadLetters) !== null) {
       consumer.deliveries.countExpired(consumer.deadOffset, deletedCount);
     }
     consumer.offset = this.#topic.log.skipLost(consumer.offset);
@@ -355,7 +355,7 @@ export class SharedWork implements MessageSource {
 
   /** Called when all redriven dead letters are done. Deletes them only if the dead-letter quota is over half full. */
   #onDeadLettersDone(): void {
-    const dead = this.#dead;
+    const dead = this.#deadLetters;
     const { used, limit } = this.#topics.ownerUsage.deadLetterBytes.usageOf(dead.owner, this.#deadLetterDiskBytes);
     dead.doneOffset = this.#consumer.deadOffset;
     const endOffset = used > limit / 2 ? Math.min(dead.doneOffset, retainedOffsetOf(dead)) : 0;
@@ -403,13 +403,13 @@ export class SharedWork implements MessageSource {
         'aeron-reason': pending.reason,
         'aeron-error': pending.error,
       });
-      this.#topics.append(this.#dead, deadLetter, 1, this.#entryContext);
+      this.#topics.append(this.#deadLetters, deadLetter, 1, this.#entryContext);
       deliveries.end(deliveries.table.find(pending.id), this.nowMs);
     }
   }
 
   #canStoreDeadLetter({ isRedriven }: PendingDeadLetter): boolean {
-    const dead = this.#dead;
+    const dead = this.#deadLetters;
     // A redriven dead letter that fails again gets extra quota, because its old copy will be deleted later.
     const hasAllowance = isRedriven && dead.log.length < 2 * (dead.settings.maxBytes ?? 0);
     const limit = this.#deadLetterDiskBytes * (isRedriven ? REDRIVE_ALLOWANCE : 1);

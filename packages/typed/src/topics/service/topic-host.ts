@@ -4,7 +4,7 @@
 import type { Cluster } from '@aeron/cluster';
 import type { EntryTime } from '@aeron/cluster/internal';
 import type { EffectiveRules } from '@aeron/service-protocol/internal';
-import type { Execution, Work } from '../../machine/budgets.ts';
+import type { Execution, WorkMeter } from '../../machine/budgets.ts';
 import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';
 import type { Replies } from '../../machine/replies.ts';
 import type { Topics } from '../store/topics.ts';
@@ -34,7 +34,7 @@ export interface TopicHost {
 export interface TopicState {
   readonly topics: Topics;
   readonly keys: IdempotencyKeys;
-  readonly work: Work;
+  readonly work: WorkMeter;
   readonly clients: { remove(identity: string): void };
 }
 

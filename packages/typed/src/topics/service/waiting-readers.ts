@@ -143,7 +143,7 @@ export class WaitingReaders {
   readonly quotas = new CallerQuotas();
   readonly #dependencies: TopicDependencies;
   readonly #bySession = new Map<number, Map<number, Reader>>();
-  readonly #waiting = new Map<Topic, Map<string, Group>>();
+  readonly #groupsByTopic = new Map<Topic, Map<string, Group>>();
   /** The groups that wait on a consumer, by worker id. The key is null for instances that wait to become active. */
   readonly #byConsumer = new WeakMap<Consumer, Multimap<number | null, Group>>();
   readonly #audiences = new WeakMap<Topic, Audience>();
@@ -169,10 +169,10 @@ export class WaitingReaders {
       }
       reader.requestIds.push(requestId);
     }
-    const groups = this.#waiting.get(reader.topic) ?? new Map<string, Group>();
+    const groups = this.#groupsByTopic.get(reader.topic) ?? new Map<string, Group>();
     const group = groups.get(groupKeyOf(reader)) ?? this.#newGroup(reader);
     group.readers.add(reader);
-    this.#waiting.set(reader.topic, groups.set(groupKeyOf(reader), group));
+    this.#groupsByTopic.set(reader.topic, groups.set(groupKeyOf(reader), group));
     this.#serve(reader);
   }
 
@@ -210,7 +210,7 @@ export class WaitingReaders {
       ownerUsage.hasFreedMemory = false;
       this.#checkAll();
     }
-    if (changed.size > 0 && this.#waiting.size > 0) {
+    if (changed.size > 0 && this.#groupsByTopic.size > 0) {
       cluster.asQuery(() => {
         const sent = new CallerQuotas();
         for (const topic of changed) {
@@ -263,12 +263,12 @@ export class WaitingReaders {
     const consumer = wait.call === 'aeron.read' ? undefined : topic.consumers.get(wait.consumer);
     const lastInfo = waitInfoOf(this.#dependencies.state.topics, topic, wait.consumer);
     const group: Group = { wait, lastInfo, readers: new Set(), consumer: undefined };
-    this.#index(group, consumer);
+    this.#indexByConsumer(group, consumer);
     return group;
   }
 
   /** Moves a group to its consumer in `#byConsumer`. Undefined removes it. */
-  #index(group: Group, consumer: Consumer | undefined): void {
+  #indexByConsumer(group: Group, consumer: Consumer | undefined): void {
     const { wait } = group;
     if (wait.call === 'aeron.read' || consumer === group.consumer) {
       return;
@@ -286,7 +286,7 @@ export class WaitingReaders {
   }
 
   #checkAll(): void {
-    for (const topic of this.#waiting.keys()) {
+    for (const topic of this.#groupsByTopic.keys()) {
       this.#dependencies.state.topics.changed.add(topic);
     }
   }
@@ -296,7 +296,7 @@ export class WaitingReaders {
     const { topics } = this.#dependencies.state;
     const { nowMs } = this.#dependencies.executor.entryContext;
     const isDeleted = topics.all.get(topic.name) !== topic;
-    for (const group of this.#waiting.get(topic)?.values() ?? []) {
+    for (const group of this.#groupsByTopic.get(topic)?.values() ?? []) {
       const { lastInfo, wait } = group;
       const consumer = wait.consumer === null ? undefined : topic.consumers.get(wait.consumer);
       const info = waitInfoOf(topics, topic, wait.consumer);
@@ -309,7 +309,7 @@ export class WaitingReaders {
       const hasPermissionChange =
         info.settings !== lastInfo.settings || info.permissionChangeCount !== lastInfo.permissionChangeCount;
       group.lastInfo = info;
-      this.#index(group, consumer); // one entry can drop a consumer, and create another with its name
+      this.#indexByConsumer(group, consumer); // one entry can drop a consumer, and create another with its name
       if (isDeleted || hasResponse || hasPermissionChange) {
         this.#serveGroup(group, sent);
       }
@@ -431,12 +431,12 @@ export class WaitingReaders {
   }
 
   #stopWaiting(reader: Reader): void {
-    const groups = this.#waiting.get(reader.topic);
+    const groups = this.#groupsByTopic.get(reader.topic);
     const group = groups?.get(groupKeyOf(reader));
     if (group?.readers.delete(reader) && group.readers.size === 0) {
-      this.#index(group, undefined);
+      this.#indexByConsumer(group, undefined);
       if (groups?.delete(groupKeyOf(reader)) && groups.size === 0) {
-        this.#waiting.delete(reader.topic);
+        this.#groupsByTopic.delete(reader.topic);
       }
     }
   }

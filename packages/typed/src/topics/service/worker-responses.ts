@@ -91,7 +91,7 @@ function needsTake(
   if (instance.takenMs === null || deliveries.scalars.unreported !== null || (consumer.isAtLimit && !isLimitKnown)) {
     return true;
   }
-  if (!deliveries.workers.open.has(instance) || deliveries.scalars.isReset || !ownerUsage.mayLease(consumer)) {
+  if (!deliveries.workers.available.has(instance) || deliveries.scalars.isReset || !ownerUsage.mayLease(consumer)) {
     return false;
   }
   const { topic, messageIndex } = sourceOf(consumer);
@@ -109,7 +109,7 @@ function isStuck({ leaderEntries }: Topics, consumer: SharedConsumer, instance: 
   const needsLeaderEntry = (): boolean =>
     messageIndex.count === 0 && messageIndex.offset < endOffset && !leaderEntries.has(subjectOf(consumer));
   return (
-    workers.open.has(instance) &&
+    workers.available.has(instance) &&
     !scalars.isReset &&
     (messageIndex.offset < topic.log.firstOffset || needsLeaderEntry())
   );

@@ -19,7 +19,7 @@ export class ConsumerSessions {
   readonly #consumers = new Multimap<number, Consumer>();
 
   add(consumer: Consumer): void {
-    this.#index('add', consumer);
+    this.#updateIndex('add', consumer);
     if (consumer.kind === 'shared') {
       const { workers } = consumer.deliveries;
       workers.onSessionChange = (id) => this.#consumers[workers.bySession.has(id) ? 'add' : 'delete'](id, consumer);
@@ -27,15 +27,15 @@ export class ConsumerSessions {
   }
 
   remove(consumer: Consumer): void {
-    this.#index('delete', consumer);
+    this.#updateIndex('delete', consumer);
   }
 
   /** Makes a session the consumer's active session, or releases the consumer if `sessionId` is null. */
   assign(consumer: ExclusiveConsumer, sessionId: number | null): void {
     if (consumer.sessionId !== sessionId) {
-      this.#index('delete', consumer);
+      this.#updateIndex('delete', consumer);
       Object.assign(consumer, { sessionId });
-      this.#index('add', consumer);
+      this.#updateIndex('add', consumer);
     }
   }
 
@@ -49,7 +49,7 @@ export class ConsumerSessions {
     });
   }
 
-  #index(change: 'add' | 'delete', consumer: Consumer): void {
+  #updateIndex(change: 'add' | 'delete', consumer: Consumer): void {
     for (const id of consumer.kind === 'shared' ? consumer.deliveries.workers.bySession.keys() : [consumer.sessionId]) {
       if (id !== null) {
         this.#consumers[change](id, consumer);

@@ -259,7 +259,7 @@ describe('a lease', () => {
     take();
     [1, 2, 3].forEach((id) => void credit(id));
     [1, 2].forEach((id) => void deliveries.workers.onSessionClose(id));
-    const { instances, open } = deliveries.workers;
+    const { instances, available: open } = deliveries.workers;
     expect([[...instances.keys()], open.size, deliveries.workers.inFlightCount]).toEqual([[1, 3], 1, 1]);
     pass(LEASE_MS);
     expect([...instances.keys()]).toEqual([3]);

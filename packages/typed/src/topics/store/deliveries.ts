@@ -65,7 +65,7 @@ import {
 import { type Instance, type Lease, Workers } from './workers.ts';
 
 /** The error message of a pending dead letter is truncated to this length while memory is low. */
-const SHORT_ERROR_LENGTH = 200;
+const TRUNCATED_ERROR_LENGTH = 200;
 
 export interface DeliveryContext {
   readonly policy: RetryPolicy;
@@ -579,7 +579,7 @@ export class Deliveries {
         length: length[row],
         deliveryCount: deliveryCount[row],
         reason,
-        error: wellFormed(isMemoryLow ? error.slice(0, SHORT_ERROR_LENGTH) : error),
+        error: wellFormed(isMemoryLow ? error.slice(0, TRUNCATED_ERROR_LENGTH) : error),
       });
     } else {
       const waitMs = typeof next === 'number' ? next : this.#backoffMsOf(row, failureCount[row], policy);

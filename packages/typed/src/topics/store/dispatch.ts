@@ -35,8 +35,8 @@ export interface MessageSource {
 
 export function dispatch(deliveries: Deliveries, source: MessageSource): void {
   const { table, workers } = deliveries;
-  let remainingWorkers = workers.open.size;
-  for (const instance of workers.open) {
+  let remainingWorkers = workers.available.size;
+  for (const instance of workers.available) {
     const dueMs = Math.min(table.ready.dueMs, table.retries.dueMs, table.possiblePoisons.dueMs);
     if (source.unseenCount === 0 && dueMs > source.nowMs) {
       return;

@@ -310,7 +310,7 @@ export class MessageTable {
     columns.state[row] = state;
     [columns.flags[row], columns.reason[row], columns.error[row]] = bytes;
     this.queueOf(row)?.push(row);
-    this.#index(row);
+    this.#indexRow(row);
   }
 
   #compact(): void {
@@ -341,11 +341,11 @@ export class MessageTable {
 
   #indexAll(): void {
     for (let row = 0; row < this.end; row++) {
-      this.#index(row);
+      this.#indexRow(row);
     }
   }
 
-  #index(row: number): void {
+  #indexRow(row: number): void {
     const { next, state } = this.columns;
     if (next[row] === NONE && state[row] !== DELAYED) {
       this.enqueue(row);

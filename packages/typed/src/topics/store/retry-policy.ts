@@ -15,7 +15,7 @@ const DEFAULT_BACKOFF_MS = 1000;
 const DEFAULT_MAX_BACKOFF_MS = 300_000;
 /** The minimum ratio of the default maximum backoff to the initial backoff. */
 const DEFAULT_GROWTH = 16;
-const JITTER = 1.25;
+const JITTER_FACTOR = 1.25;
 
 export type BackoffOptions = Omit<RetryPolicy, 'maxDeliveries'>;
 
@@ -27,7 +27,7 @@ export function maxDeliveriesOf({ maxDeliveries }: RetryPolicy): number {
 export function backoffMsOf({ backoffMs, maxBackoffMs }: BackoffOptions, failureCount: number, random: number): number {
   const firstMs = backoffMs ?? DEFAULT_BACKOFF_MS;
   const maxMs = maxBackoffMs ?? Math.max(DEFAULT_MAX_BACKOFF_MS, DEFAULT_GROWTH * firstMs);
-  const highMs = Math.min(JITTER * firstMs * 2 ** Math.min(failureCount - 1, 50), maxMs);
-  const lowMs = Math.max(highMs / JITTER, Math.min(firstMs, maxMs));
+  const highMs = Math.min(JITTER_FACTOR * firstMs * 2 ** Math.min(failureCount - 1, 50), maxMs);
+  const lowMs = Math.max(highMs / JITTER_FACTOR, Math.min(firstMs, maxMs));
   return Math.round(lowMs + random * (highMs - lowMs));
 }

@@ -33,7 +33,7 @@ const CACHE_LENGTH = 16 * 1024 ** 2;
 const CACHED_BATCH_LENGTH = 200;
 const CACHED_RECORD_LENGTH = 8;
 /** The maximum number of consecutive corrupt spans that one error reports as a single range. */
-const MAX_NAMED_GAP_COUNT = 32;
+const MAX_MERGED_SPAN_COUNT = 32;
 const FOREIGN_PROBLEM = 'the bytes belong to another topic, or to another incarnation of the cluster';
 
 export type ReadFiles = Pick<ServiceFiles, 'scan' | 'corruptionAt' | 'retryRepair'>;
@@ -123,7 +123,7 @@ export class TopicReader {
     const gap = this.#gapAt(offset, part);
     const { firstOffset, problem } = this.#corruptionOf(gap);
     let { nextOffset } = gap;
-    for (let count = 1; count < MAX_NAMED_GAP_COUNT && nextOffset < this.#log.nextOffset; count++) {
+    for (let count = 1; count < MAX_MERGED_SPAN_COUNT && nextOffset < this.#log.nextOffset; count++) {
       const next = this.#spanPartAt(nextOffset);
       if (next instanceof Batch || this.#log.lossAt(nextOffset) !== undefined) {
         break;

@@ -22,7 +22,7 @@ type MessagesRow = { readonly consumer: string; readonly rows: readonly StoredRo
 type TopicRow = ReturnType<typeof topicRowOf>;
 type ConsumerRow = ReturnType<typeof consumerRowOf>;
 
-const TOPIC = storedCodec<TopicRow>({
+const TOPIC_CODEC = storedCodec<TopicRow>({
   kind: 'kind',
   owner: 'owner',
   settings: [
@@ -137,7 +137,7 @@ const DELIVERIES_NAMES: StoredNames<StoredDeliveries> = {
   ],
 };
 
-const CONSUMER = storedCodec<ConsumerRow>({
+const CONSUMER_CODEC = storedCodec<ConsumerRow>({
   kind: 'kind',
   name: 'name',
   owner: 'owner',
@@ -166,24 +166,24 @@ const CONSUMER = storedCodec<ConsumerRow>({
 });
 
 const MESSAGES = storedCodec<MessagesRow>({ consumer: 'consumer', rows: 'rows' });
-const GRANT = storedCodec<Omit<Grant, 'caller'>>({ topics: 'topics', permissions: 'permissions' });
+const GRANT_CODEC = storedCodec<Omit<Grant, 'caller'>>({ topics: 'topics', permissions: 'permissions' });
 const LEADER_ENTRY_SUBJECT = storedCodec<Omit<LeaderEntrySubject, 'owner'>>({ topic: 'topic', consumer: 'consumer' });
-const DELETED = storedCodec<Omit<DeletedDeadLetters, 'owner'>>({ length: 'length', untilMs: 'untilMs' });
+const DELETED_LETTERS_CODEC = storedCodec<Omit<DeletedDeadLetters, 'owner'>>({ length: 'length', untilMs: 'untilMs' });
 
 /** Returns the snapshot sections of all topics, in creation order, so that a topic precedes its dead letters. */
 export function topicSections({ all, grants, ownerUsage, leaderEntries }: Topics): Section[] {
   const topics = [...all.values()];
   const consumersOf = ({ name, consumers }: Topic) =>
-    Array.from(consumers.values(), (each) => [name, CONSUMER.encode(consumerRowOf(each))] as const);
+    Array.from(consumers.values(), (each) => [name, CONSUMER_CODEC.encode(consumerRowOf(each))] as const);
   return [
-    [['topics'], topics.map((topic) => [topic.name, TOPIC.encode(topicRowOf(topic))])],
+    [['topics'], topics.map((topic) => [topic.name, TOPIC_CODEC.encode(topicRowOf(topic))])],
     [['consumers'], topics.flatMap(consumersOf)],
     [['messages'], messageRowsOf(topics)],
-    [['grants'], grants.all().map((grant) => [grant.caller, GRANT.encode(grant)])],
+    [['grants'], grants.all().map((grant) => [grant.caller, GRANT_CODEC.encode(grant)])],
     [['leaderEntries'], leaderEntries.all().map((subject) => [subject.owner, LEADER_ENTRY_SUBJECT.encode(subject)])],
     [
       ['deletedDeadLetters'],
-      Array.from(ownerUsage.deletedDeadLetters.values(), (each) => [each.owner, DELETED.encode(each)]),
+      Array.from(ownerUsage.deletedDeadLetters.values(), (each) => [each.owner, DELETED_LETTERS_CODEC.encode(each)]),
     ],
   ];
 }
@@ -192,17 +192,17 @@ export function topicSections({ all, grants, ownerUsage, leaderEntries }: Topics
 export function topicLoaderOf(topics: Topics, section: string): RowLoader<string, never> | undefined {
   switch (section) {
     case 'topics':
-      return (name, row) => loadTopic(topics, name, TOPIC.decode(row));
+      return (name, row) => loadTopic(topics, name, TOPIC_CODEC.decode(row));
     case 'consumers':
-      return (name, row) => loadConsumer(topics, requireLoaded(topics, name), CONSUMER.decode(row));
+      return (name, row) => loadConsumer(topics, requireLoaded(topics, name), CONSUMER_CODEC.decode(row));
     case 'messages':
       return (name, row) => loadMessages(topics, requireLoaded(topics, name), MESSAGES.decode(row));
     case 'grants':
-      return (caller, row) => topics.grants.set({ caller, ...GRANT.decode(row) });
+      return (caller, row) => topics.grants.set({ caller, ...GRANT_CODEC.decode(row) });
     case 'leaderEntries':
       return (owner, row) => void topics.leaderEntries.add({ owner, ...LEADER_ENTRY_SUBJECT.decode(row) });
     case 'deletedDeadLetters':
-      return (owner, row) => topics.ownerUsage.addDeleted({ owner, ...DELETED.decode(row) });
+      return (owner, row) => topics.ownerUsage.addDeleted({ owner, ...DELETED_LETTERS_CODEC.decode(row) });
     default:
       return undefined;
   }

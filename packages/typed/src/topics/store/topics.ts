@@ -168,7 +168,7 @@ export class Topics {
         rows ??= indexRowsOf(records, count, entryContext.nowMs);
         consumer.messageIndex.add(rows.subarray(0, INDEX_ROW_LENGTH * capacity));
         this.ownerUsage.recountConsumer(consumer);
-        if (consumer.deliveries.workers.open.size > 0) {
+        if (consumer.deliveries.workers.available.size > 0) {
           this.dueWork.add(consumer);
         }
       }

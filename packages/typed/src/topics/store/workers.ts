@@ -59,7 +59,7 @@ export class Workers {
   readonly instances = new Map<number, Instance>();
   readonly leases = new Map<number, Lease>();
   /** The instances that can get a lease now, the longest waiting first. */
-  readonly open = new Set<Instance>();
+  readonly available = new Set<Instance>();
   inFlightCount = 0;
   extensionCount = 0;
   readonly bySession = new Multimap<number, Instance>();
@@ -70,7 +70,7 @@ export class Workers {
     for (const { leases, unreceived, openAt: _, ...fields } of rows) {
       const instance: Instance = { ...fields, unreceived: undefined, leases: new Set(), inFlightCount: 0 };
       this.instances.set(instance.id, instance);
-      this.#index('add', instance);
+      this.#updateIndex('add', instance);
       for (const { extensions, ...lease } of leases) {
         this.addLease({ ...lease, instance, inFlightCount: lease.ids.length, extensions: new Map(extensions) });
         this.extensionCount += extensions.length;
@@ -78,7 +78,7 @@ export class Workers {
       instance.unreceived = this.leases.get(unreceived);
     }
     for (const { id } of rows.filter(({ openAt }) => openAt >= 0).sort((a, b) => a.openAt - b.openAt)) {
-      this.open.add(this.instances.get(id) as Instance);
+      this.available.add(this.instances.get(id) as Instance);
     }
   }
 
@@ -96,7 +96,7 @@ export class Workers {
 
   /** Returns the workers and their leases for a snapshot. `idsOf` returns the ids that a lease still holds. */
   stored(idsOf: (lease: Lease) => number[]) {
-    const openIndexes = new Map(Array.from(this.open, (instance, at) => [instance, at]));
+    const openIndexes = new Map(Array.from(this.available, (instance, at) => [instance, at]));
     return Array.from(this.instances.values(), (instance) => {
       const { id, caller, host, pid, sessionId, takenMs, untilMs, isStopping, prefersNew } = instance;
       return {
@@ -150,7 +150,7 @@ export class Workers {
       possiblePoisonCount: 0,
     };
     this.instances.set(id, instance);
-    this.#index('add', instance);
+    this.#updateIndex('add', instance);
   }
 
   /** A take renews all leases of the worker, and replaces its credit. */
@@ -161,9 +161,9 @@ export class Workers {
     nowMs: number,
   ): void {
     if (instance.sessionId !== sessionId) {
-      this.#index('delete', instance);
+      this.#updateIndex('delete', instance);
       instance.sessionId = sessionId;
-      this.#index('add', instance);
+      this.#updateIndex('add', instance);
     }
     instance.credit = creditOf(take);
     instance.takenMs = nowMs;
@@ -178,7 +178,7 @@ export class Workers {
   onSessionClose(sessionId: number): Instance[] {
     const instances = [...this.bySession.get(sessionId)];
     for (const instance of instances) {
-      this.#index('delete', instance);
+      this.#updateIndex('delete', instance);
       instance.sessionId = null;
       instance.takenMs = null;
       this.refresh(instance);
@@ -213,23 +213,23 @@ export class Workers {
   }
 
   /**
-   * Updates an instance's membership in `open`. Removes the instance if it is stopping or disconnected, and holds no
-   * message. Call it after each change.
+   * Updates an instance's membership in `available`. Removes the instance if it is stopping or disconnected,
+   * and holds no message. Call it after each change.
    */
   refresh(instance: Instance): void {
     const { isStopping, sessionId, takenMs, unreceived, inFlightCount } = instance;
     if (!isStopping && takenMs !== null && unreceived === undefined && capacityOf(instance) > 0) {
-      this.open.add(instance);
+      this.available.add(instance);
     } else {
-      this.open.delete(instance);
+      this.available.delete(instance);
     }
     if (inFlightCount === 0 && (isStopping || sessionId === null)) {
       this.instances.delete(instance.id);
-      this.#index('delete', instance);
+      this.#updateIndex('delete', instance);
     }
   }
 
-  #index(change: 'add' | 'delete', instance: Instance): void {
+  #updateIndex(change: 'add' | 'delete', instance: Instance): void {
     if (instance.sessionId !== null) {
       this.bySession[change](instance.sessionId, instance);
       this.onSessionChange?.(instance.sessionId);

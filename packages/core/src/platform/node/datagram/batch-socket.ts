@@ -19,7 +19,7 @@ import type { MemoryAddresses } from '../native/memory-addresses.ts';
 import { type NativeSockets, SO_RCVBUF, SO_SNDBUF, Sockaddr, systemCallError } from '../native/native-sockets.ts';
 import type { SockaddrCache } from './address-caches.ts';
 import type { ReceiveBatch } from './receive-batch.ts';
-import { CONTENT, type SendBatch, TARGET } from './send-batch.ts';
+import { CONTENT_REGISTER, type SendBatch, TARGET_REGISTER } from './send-batch.ts';
 import type { SocketOpener } from './socket-opener.ts';
 import type { SocketSelector, SocketWatch } from './socket-selector.ts';
 import { isTransient } from './transient-errors.ts';
@@ -188,13 +188,13 @@ export class BatchSocket implements DatagramSocket {
   /** Stores the memory addresses of the content and of the target in `sendBatch.registers`, ready for a send. */
   #prepare(source: Uint8Array, offset: number, length: number, target: SocketAddress | undefined): void {
     const { addresses, targets, sendBatch } = this.#dependencies;
-    addresses.locate(source, offset, length, sendBatch.registers, CONTENT);
+    addresses.locate(source, offset, length, sendBatch.registers, CONTENT_REGISTER);
     if (this.#isConnected) {
       sendBatch.nameLength = 0;
     } else if (target === undefined) {
       throwNoTarget();
     } else {
-      targets.locate(target, sendBatch.registers, TARGET);
+      targets.locate(target, sendBatch.registers, TARGET_REGISTER);
       sendBatch.nameLength = target.family === 'IPv6' ? Sockaddr.IPV6_LENGTH : Sockaddr.IPV4_LENGTH;
     }
   }

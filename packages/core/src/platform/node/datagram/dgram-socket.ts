@@ -401,8 +401,8 @@ export type Completion = (error: Error | null) => void;
  * datagram that it has held.
  */
 class SendPool {
-  readonly #free: Slot[] = [];
-  #created = 0;
+  readonly #freeSlots: Slot[] = [];
+  #createdCount = 0;
   readonly #countMax: number;
   readonly #onError: (error: Error) => void;
 
@@ -413,14 +413,14 @@ class SendPool {
 
   /** Copies the datagram into a free slot. @returns undefined if no slot is free. */
   take(source: Uint8Array, offset: number, length: number): Slot | undefined {
-    let slot = this.#free.pop();
+    let slot = this.#freeSlots.pop();
     if (slot === undefined) {
-      if (this.#created >= this.#countMax) {
+      if (this.#createdCount >= this.#countMax) {
         return undefined;
       }
-      this.#created++;
+      this.#createdCount++;
       slot = new Slot((finished, error) => {
-        this.#free.push(finished);
+        this.#freeSlots.push(finished);
         if (error !== null) {
           this.#onError(error);
         }
@@ -432,7 +432,7 @@ class SendPool {
 
   /** Releases a slot after dgram has rejected its datagram. */
   releaseSlot(slot: Slot): void {
-    this.#free.push(slot);
+    this.#freeSlots.push(slot);
   }
 }
 

@@ -35,8 +35,8 @@ const SEGMENT_CONTROL_LENGTH = ControlMessage.VALUE + 2;
  * Indexes in `SendBatch.registers`. CONTENT holds the memory address of the next datagram, and TARGET holds the memory
  * address of the target's `sockaddr` record.
  */
-export const CONTENT = 0;
-export const TARGET = 1;
+export const CONTENT_REGISTER = 0;
+export const TARGET_REGISTER = 1;
 
 export class SendBatch {
   /**
@@ -90,14 +90,14 @@ export class SendBatch {
    * @returns the number of datagrams sent; 0 if the call failed, see `errno`.
    */
   send(descriptor: number, lengths: Int32Array, from: number, to: number, segmentLengthMax: number): number {
-    const start = this.registers[CONTENT] as number;
+    const start = this.registers[CONTENT_REGISTER] as number;
     let messageCount = 0;
     for (let i = from; i < to && messageCount < SEND_BATCH_MAX; messageCount++) {
       const count = messageCountAt(lengths, i, to, segmentLengthMax);
       this.#put(messageCount, lengths, i, count);
       i += count;
     }
-    this.registers[CONTENT] = start;
+    this.registers[CONTENT_REGISTER] = start;
     const sentCount = this.#native.sendmmsg(descriptor, this.#headers.bytes, messageCount, SEND_FLAGS);
     return this.#countSent(sentCount, messageCount);
   }
@@ -116,15 +116,18 @@ export class SendBatch {
     }
     this.#counts[index] = count;
     this.#bytes[index] = bytes;
-    this.registers[CONTENT] = (this.registers[CONTENT] as number) + bytes;
+    this.registers[CONTENT_REGISTER] = (this.registers[CONTENT_REGISTER] as number) + bytes;
   }
 
   #writeHeaders(index: number, length: number): void {
     const header = index * MessageHeader.LENGTH;
     const iovec = index * Iovec.LENGTH;
-    this.#iovecs.putWord(iovec + Iovec.BASE, this.registers[CONTENT] as number);
+    this.#iovecs.putWord(iovec + Iovec.BASE, this.registers[CONTENT_REGISTER] as number);
     this.#iovecs.putWord(iovec + Iovec.BYTES, length);
-    this.#headers.putWord(header + MessageHeader.NAME, this.nameLength > 0 ? (this.registers[TARGET] as number) : 0);
+    this.#headers.putWord(
+      header + MessageHeader.NAME,
+      this.nameLength > 0 ? (this.registers[TARGET_REGISTER] as number) : 0,
+    );
     this.#headers.view.setInt32(header + MessageHeader.NAME_LENGTH, this.nameLength, true);
   }
 
@@ -135,7 +138,7 @@ export class SendBatch {
       datagramCount += this.#counts[i] as number;
       bytesSent += this.#bytes[i] as number;
     }
-    this.registers[CONTENT] = (this.registers[CONTENT] as number) + bytesSent;
+    this.registers[CONTENT_REGISTER] = (this.registers[CONTENT_REGISTER] as number) + bytesSent;
     const firstUnsent = Math.max(sentCount, 0);
     this.unsentCount = firstUnsent < messageCount ? (this.#counts[firstUnsent] as number) : 0;
     return datagramCount;

@@ -16,7 +16,7 @@ const CLOSE_ON_EXEC = 0x80000;
 /** Offsets in the native block, which holds a `struct pollfd`, a `struct timespec` and a `struct epoll_event`. */
 const POLL_DESCRIPTOR = 0;
 const POLL_EVENTS = 4;
-const TIMEOUT = 8;
+const TIMEOUT_OFFSET = 8;
 const EPOLL_EVENT = 24;
 const BLOCK_LENGTH = 40;
 const TIMEOUT_LENGTH = 16;
@@ -68,7 +68,7 @@ export class SocketSelector {
   constructor(native: NativeSockets) {
     this.#native = native;
     this.#block = new NativeBlock(native, BLOCK_LENGTH);
-    this.#timeout = this.#block.bytes.subarray(TIMEOUT, TIMEOUT + TIMEOUT_LENGTH);
+    this.#timeout = this.#block.bytes.subarray(TIMEOUT_OFFSET, TIMEOUT_OFFSET + TIMEOUT_LENGTH);
     this.#events = new NativeBlock(native, EVENTS_PER_SCAN * EVENT_LENGTH);
     this.#epoll = -1;
   }
@@ -139,8 +139,8 @@ export class SocketSelector {
     }
     const block = this.#block;
     const seconds = floor(timeoutNs / NS_PER_SECOND);
-    block.putWord(TIMEOUT, seconds);
-    block.putWord(TIMEOUT + 8, timeoutNs - seconds * NS_PER_SECOND);
+    block.putWord(TIMEOUT_OFFSET, seconds);
+    block.putWord(TIMEOUT_OFFSET + 8, timeoutNs - seconds * NS_PER_SECOND);
     this.#native.ppoll(block.bytes, this.#epoll < 0 ? 0 : 1, this.#timeout, null);
   }
 

@@ -18,10 +18,10 @@ const ARENA_LENGTH = 2 ** 31 - 2 ** 21;
  * an ordinary arena also uses a wide one. This keeps a peer that opens many streams, or uses large terms, from causing
  * a burst of garbage collections. Node 20 can't create wide arenas.
  */
-const NARROW_COUNT = 4;
+const MAX_NARROW_ARENA_COUNT = 4;
 const WIDE_ARENA_LENGTH = 2 ** 36;
 /** Maximum number of wide arenas per thread. A single open log keeps its whole arena's address range reserved. */
-const MAX_WIDE_COUNT = 64;
+const MAX_WIDE_ARENA_COUNT = 64;
 /**
  * If a wide arena gets an address below this value, the arena is released again, because the address space is too small
  * (2^39 on some Arm kernels).
@@ -132,8 +132,8 @@ export function takeSlot(length: number): Slot | undefined {
 
 function newArenaFor(length: number): Slot | undefined {
   wideArenas = wideArenas.filter((arena) => arena.deref() !== undefined);
-  const wantsWide = narrowCount >= NARROW_COUNT || !fitsNarrow(length);
-  if (wantsWide && fitsWide(length) && wideArenas.length < MAX_WIDE_COUNT) {
+  const wantsWide = narrowCount >= MAX_NARROW_ARENA_COUNT || !fitsNarrow(length);
+  if (wantsWide && fitsWide(length) && wideArenas.length < MAX_WIDE_ARENA_COUNT) {
     const slot = newArena(WIDE_ARENA_LENGTH, MIN_WIDE_ADDRESS);
     if (slot !== undefined) {
       wideArenas.push(new WeakRef(slot.memory));
