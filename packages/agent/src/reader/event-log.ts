@@ -89,7 +89,7 @@ export class EventLog {
    * Resumes or pauses the collecting of events. The events that were already collected are kept. The setting
    * `eventLogReader` must be `collecting`.
    *
-   * @throws as `startCollecting`.
+   * @throws the errors of `startCollecting`.
    */
   async setCollecting(isCollecting: boolean): Promise<void> {
     await this.#sendRequest({ kind: 'set-collecting', isCollecting });
@@ -98,18 +98,18 @@ export class EventLog {
   /**
    * Deletes everything collected or counted. Needs the reader `collecting` or `counting`.
    *
-   * @throws as `startCollecting`.
+   * @throws the errors of `startCollecting`.
    */
   async reset(): Promise<void> {
     await this.#sendRequest({ kind: 'reset' });
   }
 
-  /** The title, followed by the collected events, one per line. @throws as `startCollecting`. */
+  /** The title, followed by the collected events, one per line. @throws the errors of `startCollecting`. */
   async collectedLines(): Promise<readonly string[]> {
     return (await this.#sendRequest({ kind: 'lines' })) as readonly string[];
   }
 
-  /** Writes `collectedLines` to a file. @throws as `startCollecting`, also if the file can't be written. */
+  /** Writes `collectedLines` to a file. @throws the errors of `startCollecting`, also if the file can't be written. */
   async writeToFile(path: string): Promise<void> {
     await this.#sendRequest({ kind: 'write-to-file', path });
   }
@@ -118,7 +118,7 @@ export class EventLog {
    * Returns the number of events by component and name, such as `DRIVER NAK_SENT`. The setting `eventLogReader` must be
    * `counting`.
    *
-   * @throws as `startCollecting`.
+   * @throws the errors of `startCollecting`.
    */
   async counts(): Promise<Readonly<Record<string, number>>> {
     return (await this.#sendRequest({ kind: 'counts' })) as Readonly<Record<string, number>>;

@@ -253,7 +253,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   /**
    * Adds a publication with its own session and makes the archive record it.
    *
-   * @throws as `startRecording` and `Aeron.addPublication`.
+   * @throws the errors of `startRecording` and `Aeron.addPublication`.
    */
   async addRecordedExclusivePublication(
     channel: string,
@@ -298,7 +298,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   /**
    * Like `startReplay`, but the replay never goes beyond the position in a counter of the archive's media driver.
    *
-   * @throws as `startReplay`.
+   * @throws the errors of `startReplay`.
    */
   async startBoundedReplay(
     recordingId: number,
@@ -321,7 +321,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
    * @param replayChannel the channel on which this client receives the replay: `aeron:ipc`,
    * `aeron:udp?endpoint=<own address>:0` (which picks a free port), or a channel with `control-mode=response`.
    * @returns the replay, as soon as its image is available.
-   * @throws as `startReplay` and `Aeron.addSubscription`.
+   * @throws the errors of `startReplay` and `Aeron.addSubscription`.
    */
   replay(
     recordingId: number,

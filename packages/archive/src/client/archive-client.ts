@@ -325,7 +325,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * @param options without `timeoutMs`, the call may wait for as long as the recording is active.
    * @returns the recorded position.
    * @throws AeronError ARCHIVE if the recording stops before the position, or another publication has continued the
-   * recording; ARCHIVE_DISCONNECTED if the connection is lost meanwhile. For a `RecoveringPublication`, the wait
+   * recording; ARCHIVE_DISCONNECTED if the connection is lost in the meantime. For a `RecoveringPublication`, the wait
    * continues through an interruption, and fails with NOT_RECORDED if the publication fails.
    */
   awaitRecorded(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
@@ -336,8 +336,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * Like `awaitRecorded`, but waits until the data would survive a power failure of the archive's machine. The call
    * starts a sync immediately, which covers everything recorded so far.
    *
-   * @throws AeronError ARCHIVE also if the recording is truncated meanwhile, or if the archive can't report durable
-   * positions, as is the case with a Java archive.
+   * @throws AeronError ARCHIVE also if the recording is truncated in the meantime, or if the archive can't report
+   * durable positions, as is the case with a Java archive.
    */
   awaitDurable(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
     return this.#awaitPosition('durable', recordingId, position, options);

@@ -12,7 +12,7 @@ import type { SyncMarker } from '../storage/commit-file.ts';
 
 /** The durability state of a recording, as tracked by the conductor. */
 export interface SyncedRecording extends RecordingGeometry {
-  /** Everything before this position is on the disk already. */
+  /** Everything before this position is already durable. */
   readonly durablePosition: number;
   /** The number of truncations. A sync that started in an earlier revision is stale. */
   readonly revision: number;

@@ -47,7 +47,7 @@ export interface OpenSegment {
 export class RecordingSync {
   /** The position up to which frames have been written. */
   writtenPosition: number;
-  /** Everything before this position is on the disk. */
+  /** Everything before this position is durable. */
   durablePosition: number;
   /** The durable position to report to the conductor. */
   checkpointPosition: number;
@@ -81,7 +81,7 @@ export class RecordingSync {
   #syncs: readonly FileSync[] | undefined;
   #syncEnd = 0;
   #syncStartNs = 0;
-  /** The directory entries of all segments before this position are on the disk. */
+  /** The directory entries of all segments before this position are durable. */
   #directorySyncedEnd = 0;
 
   constructor(dependencies: SyncDependencies, recording: SyncedRecording) {

@@ -160,7 +160,7 @@ function rejectUnusable({ threadingMode }: ArchiveConfig, dependencies: ArchiveD
   }
 }
 
-/** Validates the options that do not need a running driver. @throws as `planArchive`. */
+/** Validates the options that do not need a running driver. @throws the errors of `planArchive`. */
 export function checkArchiveOptions(options: ArchiveOptions): void {
   resolveSettings(archiveSettings, { options: splitOptions(options, archiveSettings, DEPENDENCIES).settings });
 }

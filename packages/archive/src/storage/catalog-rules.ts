@@ -10,8 +10,8 @@ import type { RecoveryMark } from './recovery-mark.ts';
 
 /**
  * Decides when a change of an entry must be synced. A change that removes segment files from a recording, or adds files
- * to it, must be on the disk immediately. Otherwise a power failure could bring back a descriptor whose files are gone,
- * and recovery would truncate the recording there.
+ * to it, must be durable immediately. Otherwise a power failure could bring back a descriptor whose files are gone, and
+ * recovery would truncate the recording there.
  */
 export function chooseSyncMode(before: RecordingDescriptor, after: RecordingDescriptor): CatalogSync {
   const staysStopped = before.stopPosition !== NULL_POSITION && after.stopPosition !== NULL_POSITION;

@@ -259,8 +259,8 @@ export class Catalog {
   }
 
   /**
-   * The position before which all data of a recording is on the disk. A stopped recording that a Java archive has
-   * written is assumed to be on the disk completely.
+   * The position before which all data of a recording is durable. A stopped recording that a Java archive has written
+   * is assumed to be fully durable.
    */
   durablePosition(recordingId: number): number {
     const { startPosition = 0, stopPosition = 0 } = this.describe(recordingId) ?? {};
@@ -268,8 +268,8 @@ export class Catalog {
   }
 
   /**
-   * Records that all data before `position` is on the disk. Recovery starts to scan for the recording's end at that
-   * position. Clients may be told the position once the catalog entry is on the disk too.
+   * Records that all data before `position` is durable. Recovery starts to scan for the recording's end at that
+   * position. Clients may be told the position once the catalog entry is durable too.
    *
    * @param boot identifies the boot of the machine during which the data after `position` was written.
    */
@@ -300,7 +300,7 @@ export class Catalog {
     return this.#file.pollDurable(this.#entryOf(recordingId)?.changeCount ?? 1) && isCommitRecordDurable;
   }
 
-  /** Blocks until all entries are on the disk. They are written again first, since an earlier sync may have failed. */
+  /** Blocks until all entries are durable. They are written again first, since an earlier sync may have failed. */
   makeDurable(): void {
     this.#file.change(0, endOfEntries(this.#entries), () => undefined, 'always');
   }

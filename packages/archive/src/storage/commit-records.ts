@@ -53,8 +53,8 @@ export class CommitRecords {
       if (state === RecordingState.DELETED && waitsForDisk) {
         this.remove(recordingId);
       } else if (state === RecordingState.DELETED) {
-        // The commit file stays until the catalog's change is on the disk. Otherwise, after a crash, the recording
-        // would seem to have lost its commit file.
+        // The commit file stays until the catalog's change is durable. Otherwise, after a crash, the recording would
+        // seem to have lost its commit file.
         this.#records.delete(recordingId);
       } else if (waitsForDisk) {
         // The catalog has just synced the directory.
@@ -68,7 +68,7 @@ export class CommitRecords {
     }
   }
 
-  /** Appends the record to its commit file, and blocks until it is on the disk. */
+  /** Appends the record to its commit file, and blocks until it is durable. */
   store(record: CommitRecord, isDirectorySynced = false): void {
     this.#append(record);
     this.#writtenRecords.delete(record);
@@ -87,7 +87,7 @@ export class CommitRecords {
   /**
    * Syncs the record of a recording in the background.
    *
-   * @returns whether the record is on the disk.
+   * @returns whether the record is durable.
    * @throws Error of the file system if the sync has failed.
    */
   pollDurable(recordingId: number): boolean {

@@ -21,7 +21,7 @@ interface ImportedRecording {
 }
 
 /**
- * Adds the recordings to an archive directory. The task ends when everything is on the disk.
+ * Adds the recordings to an archive directory. The task ends when everything is durable.
  * @returns the id of each recording. In a new archive, the id equals the index in `recordings`.
  */
 export function* importRecordings(

@@ -68,7 +68,7 @@ export interface UnprotectedPlan extends RecordingEndState {
    * The data from here to the stop position is written again and synced, because a killed archive has not synced it.
    */
   readonly rewritePosition: number | undefined;
-  /** Whether the catalog may record, after the repair, that the whole recording is on the disk. */
+  /** Whether the catalog may record, after the repair, that the whole recording is durable. */
   readonly isDurable: boolean;
   /** Whether the segment files may have data after the stop position. */
   readonly mayHaveTrailingData: boolean;

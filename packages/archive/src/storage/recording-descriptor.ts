@@ -21,7 +21,7 @@ type OptionalFields = 'controlSessionId' | 'correlationId' | 'recordingId' | 'st
 export interface NewRecording extends Omit<RecordingDescriptorFields, OptionalFields> {
   /** If this is left out, the recording is active. */
   readonly stopPosition?: number;
-  /** Milliseconds since 1970. Left out if the recording is active. */
+  /** Milliseconds since the Unix epoch. Left out if the recording is active. */
   readonly stopTimestamp?: number;
 }
 

@@ -184,7 +184,7 @@ export interface IntactEnd {
  * @param mayHaveMissingBlocks true after a power failure, when any frame may be incomplete. After a kill, only the last
  * frame may.
  * @param checksum the checksum with which the frames were recorded, if any.
- * @param mayBeAcknowledged whether clients may have learned that these frames are on the disk. Reported holes are then
+ * @param mayBeAcknowledged whether clients may have learned that these frames are durable. Reported holes are then
  * trusted even if they are not exact, because a message that consists of zeros must not be lost.
  * @returns the end of the intact frames, and in `frameEnd` the end of the last frame that was examined.
  */

@@ -333,7 +333,7 @@ function withExtension(store: SegmentStore, record: CommitRecord, entry: Recordi
   return {
     ...record,
     descriptor: { ...entry, stopPosition, stopTimestamp },
-    durablePosition: stopPosition, // Java Aeron assumes that all data up to the stop position is on the disk.
+    durablePosition: stopPosition, // Java Aeron assumes that all data up to the stop position is durable.
     spans: mergeSpans(record.spans, verifiedEnd, []),
     corruption: remainingCorruption(record.corruption, { stopPosition: verifiedEnd }),
   };

@@ -112,8 +112,8 @@ export class SegmentStore {
   }
 
   /**
-   * Writes a range of a recording again, and blocks until it is on the disk. After a failed sync, another sync alone
-   * would not be enough: Linux keeps the pages readable, but marks them as clean and does not write them again.
+   * Writes a range of a recording again, and blocks until it is durable. After a failed sync, another sync alone would
+   * not be enough: Linux keeps the pages readable, but marks them as clean and does not write them again.
    */
   rewrite(recording: RecordingGeometry, from: number, to: number): void {
     if (from >= to) {
@@ -139,7 +139,7 @@ export function copyRange(source: OpenFile, target: OpenFile, from: number, to: 
 
 /**
  * Zeroes a segment file from `offset` on, and releases the disk space. An interrupted write, a power failure or a
- * truncation leaves data there, which a later recovery could mistake for new frames. The change is on the disk when the
+ * truncation leaves data there, which a later recovery could mistake for new frames. The change is durable when the
  * call returns: else a power failure could bring old frames back after new ones.
  *
  * @returns whether there was any data.

@@ -203,7 +203,7 @@ export class ArchiveFixture {
     }
   }
 
-  /** As `until`, for a condition that has to query the archive. */
+  /** Like `until`, for a condition that has to query the archive. */
   async poll(condition: () => Promise<boolean>, limitMs = DEFAULT_LIMIT_MS): Promise<void> {
     for (const endNs = this.world.nowNs + limitMs * NS_PER_MS; !(await this.settle(condition())); await this.tick()) {
       if (this.world.nowNs > endNs) {

@@ -28,7 +28,7 @@ export class ProtectedFixture {
     }
   }
 
-  /** Ends the archive in the given way, and restarts it. @param meanwhile called while the archive is down. */
+  /** Ends the archive in the given way, and restarts it. @param in the meantime called while the archive is down. */
   async restart(end: 'stop' | 'kill' | 'lost' | 'random', meanwhile?: () => void): Promise<void> {
     const { fixture } = this;
     if (end === 'stop') {

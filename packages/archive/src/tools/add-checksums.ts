@@ -30,7 +30,7 @@ export interface AddChecksumsOptions {
 /**
  * Computes the checksums of frames and descriptors, and stores them. The archive must be stopped.
  *
- * @throws as `verify`.
+ * @throws the errors of `verify`.
  */
 export async function addChecksums(context: ArchiveToolContext, options: AddChecksumsOptions): Promise<void> {
   checkToolContext(context);

@@ -9,7 +9,7 @@ import { timeIndexFileName } from '../storage/time-index.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
 import { type ArchiveToolContext, checkToolContext, segmentStoreOf, whileStopped } from './tool-context.ts';
 
-/** Removes recordings that are not VALID from the catalog, with their segment files. @throws as `verify`. */
+/** Removes recordings that are not VALID from the catalog, with their segment files. @throws the errors of `verify`. */
 export async function compact(context: ArchiveToolContext): Promise<void> {
   checkToolContext(context);
   const hidden = readCatalog(context).recordings.filter(({ state }) => state === RecordingState.INVALID);
@@ -39,7 +39,7 @@ export async function compact(context: ArchiveToolContext): Promise<void> {
   });
 }
 
-/** Deletes segment files before the start or after the end of their recording. @throws as `verify`. */
+/** Deletes segment files before the start or after the end of their recording. @throws the errors of `verify`. */
 export async function deleteOrphanedSegments(context: ArchiveToolContext, recordingId?: number): Promise<void> {
   checkToolContext(context);
   checkArgument('recordingId', recordingId, Expect.optional(Expect.nonNegativeInteger));

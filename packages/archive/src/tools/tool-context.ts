@@ -147,7 +147,7 @@ export function isArchiveRunning(context: ArchiveToolContext): boolean {
 
 /**
  * Runs an action that must not happen while an archive is running. The mark file is locked, so that no archive of this
- * implementation can start meanwhile.
+ * implementation can start in the meantime.
  *
  * @throws AeronError ACTIVE_MARK_FILE if an archive is running, unless forced.
  */

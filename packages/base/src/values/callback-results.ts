@@ -45,7 +45,10 @@ export function requireSyncResult<Result>(
   return result;
 }
 
-/** Returns the work count that a callback returned. Any other result means no work. @throws as `requireSyncResult`. */
+/**
+ * Returns the work count that a callback returned. Any other result means no work. @throws the errors of
+ * `requireSyncResult`.
+ */
 export function workCountOf(name: string, result: unknown): number {
   if (typeof result === 'number') {
     return result > 0 ? result : 0;

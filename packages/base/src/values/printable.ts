@@ -19,7 +19,8 @@ export function printable(text: string): string {
 }
 
 /**
- * As `printable`, but keeps line breaks and tabs. Sanitize a peer's input with `printable` before adding it to a line.
+ * Like `printable`, but keeps line breaks and tabs. Sanitize a peer's input with `printable` before adding it to a
+ * line.
  */
 export function printableLines(text: string): string {
   return text.replaceAll('\r\n', '\n').replace(/[^\n\t]+/g, printable);

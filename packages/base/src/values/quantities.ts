@@ -73,8 +73,8 @@ export function parseDurationNs(text: string): number | undefined {
 }
 
 /**
- * As `parseDurationNs`, but the result is in ms, and so is a number without a unit. The result is rounded up, so that a
- * short limit does not become 0.
+ * Like `parseDurationNs`, but the result is in ms, and so is a number without a unit. The result is rounded up, so that
+ * a short limit does not become 0.
  */
 export function parseDurationMs(text: string): number | undefined {
   const durationNs = parseDurationNs(/^\d+$/.test(text) ? `${text}ms` : text);

@@ -30,11 +30,11 @@ export interface Immediate {
 }
 
 export const realTime = {
-  /** As `Date.now`. */
+  /** Same as `Date.now`. */
   epochMs: originalGlobal('Date', Date).now,
-  /** As `performance.now`. */
+  /** Same as `performance.now`. */
   nowMs: realPerformance.now.bind(realPerformance),
-  /** The time at which `nowMs` was 0, in ms since 1970. */
+  /** The time at which `nowMs` was 0, in ms since the Unix epoch. */
   originMs: realPerformance.timeOrigin,
   setTimeout: bound(timers, 'setTimeout'),
   clearTimeout: bound(timers, 'clearTimeout'),

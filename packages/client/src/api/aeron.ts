@@ -250,7 +250,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
   /**
    * Adds a publication with its own session. This thread is its only writer, which makes offers cheaper.
    *
-   * @throws as `addPublication`.
+   * @throws the errors of `addPublication`.
    */
   addExclusivePublication(channel: string, streamId: number, options?: WaitOptions): Promise<ExclusivePublication> {
     return this.#call(async () => {
@@ -296,7 +296,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * Adds a subscription.
    *
    * @param options image handlers for this subscription only, which override the client's handlers; null means none.
-   * @throws as `addPublication`.
+   * @throws the errors of `addPublication`.
    */
   addSubscription(channel: string, streamId: number, options: ImageHandlers & WaitOptions = {}): Promise<Subscription> {
     return this.#call(async () => {
@@ -335,7 +335,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * Adds a counter that exists until it or the client is closed.
    *
    * @param typeId 1000 or more; lower ids are reserved for Aeron.
-   * @throws as `addPublication`.
+   * @throws the errors of `addPublication`.
    */
   addCounter(typeId: number, details: CounterDetails, options?: WaitOptions): Promise<Counter> {
     return this.#call(async () => {
@@ -348,7 +348,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * driver runs.
    *
    * @param registrationId chosen by the application. A value beyond 2^53 must be a bigint.
-   * @throws as `addPublication`.
+   * @throws the errors of `addPublication`.
    */
   addStaticCounter(
     typeId: number,
@@ -422,7 +422,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * Finds a session id that no publication of the stream uses. A driver older than 1.48 cannot supply one, so a random
    * id is returned instead.
    *
-   * @throws as `addPublication`.
+   * @throws the errors of `addPublication`.
    */
   nextSessionId(streamId: number, options?: WaitOptions): Promise<number> {
     return this.#call(async () => {
@@ -539,7 +539,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * Waits until all messages offered so far by this client have reached the connected receivers: see
    * `Publication.flush`.
    *
-   * @throws as `Publication.flush`.
+   * @throws the errors of `Publication.flush`.
    */
   flush(options: WaitOptions = {}): Promise<void> {
     return this.#call(async () => {

@@ -66,7 +66,10 @@ export class AgentRunner {
     return this.#runner.closed;
   }
 
-  /** Closes the agent. If the agent calls this itself, its duty cycle finishes first. Idempotent. @throws as `run`. */
+  /**
+   * Closes the agent. If the agent calls this itself, its duty cycle finishes first. Idempotent. @throws the errors of
+   * `run`.
+   */
   close(): Promise<void> {
     return this.#runner.close();
   }

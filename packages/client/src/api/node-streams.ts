@@ -143,7 +143,7 @@ export interface WritablePublication {
   /**
    * Waits until the receivers have received all published messages. The stream only finishes after that.
    *
-   * @throws as `offerAsync`.
+   * @throws the errors of `offerAsync`.
    */
   flush?(options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<void>;
   /** @internal */

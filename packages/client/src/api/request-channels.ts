@@ -59,7 +59,7 @@ export function checkRequestChannels(channels: RequestChannels): { isIpc: boolea
 let nextReservedValue = 0n;
 const supplyReservedValue = (): bigint => nextReservedValue;
 
-/** Tries to publish immediately. Returns false if the caller must use `offerAsync`. @throws as `offer`. */
+/** Tries to publish immediately. Returns false if the caller must use `offerAsync`. @throws the errors of `offer`. */
 export function offerNow(publication: Publication, message: AwaitableMessage, reservedValue: bigint): boolean {
   nextReservedValue = reservedValue;
   return !publication.hasPendingOffers && publication.offer(message, supplyReservedValue) >= 0;

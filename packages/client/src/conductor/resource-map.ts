@@ -29,7 +29,7 @@ export class ResourceMap {
     return resource instanceof resourceClass ? resource : undefined;
   }
 
-  /** As `find`. @throws AeronError INVALID_ARGUMENT when the resource is of another class. */
+  /** Same as `find`. @throws AeronError INVALID_ARGUMENT when the resource is of another class. */
   findOnly<R extends Resource>(registrationId: number, resourceClass: ResourceClass<R>): R | undefined {
     const resource = this.#resources.get(registrationId);
     if (resource === undefined || resource instanceof resourceClass) {

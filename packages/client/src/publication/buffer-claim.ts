@@ -215,7 +215,7 @@ export class BufferClaim {
     this.#finish();
   }
 
-  /** Drops the message and ends the claim. Subscribers skip its space in the stream. @throws as `commit`. */
+  /** Drops the message and ends the claim. Subscribers skip its space in the stream. @throws the errors of `commit`. */
   abort(): void {
     if (this.isActive) {
       this.headerType = PADDING_TYPE;

@@ -241,7 +241,7 @@ export abstract class Publication {
    * The fast path for small messages: see codecs/logbuffer/short-message.ts.
    *
    * @param offset as given by the caller; it may not be a number.
-   * @returns as `offerRange`, or USE_SLOW_PATH if the message needs the slow path. Then nothing has changed.
+   * @returns the same as `offerRange`, or USE_SLOW_PATH if the message needs the slow path. Then nothing has changed.
    * @internal
    */
   protected abstract offerShort(source: AtomicBuffer, offset: unknown, length: number): number;
@@ -563,7 +563,7 @@ export abstract class Publication {
    * Removes a destination by its channel, or by the id that `addDestination` returned. If the driver is `aeronmd`, no
    * message that is offered afterwards reaches that destination.
    *
-   * @throws as `addDestination`.
+   * @throws the errors of `addDestination`.
    */
   async removeDestination(destination: string | number | bigint, options?: WaitOptions): Promise<void> {
     await this.yielder.settleFairly(

@@ -243,7 +243,7 @@ export class Subscription {
     return messageBatches(this, this.#conductor, this.#reader, options);
   }
 
-  /** The same as `messages()`, for `for await (const message of subscription)`. */
+  /** Same as `messages()`, for `for await (const message of subscription)`. */
   [Symbol.asyncIterator](): AsyncIterator<Message, undefined> {
     return this.messages();
   }
@@ -367,7 +367,7 @@ export class Subscription {
   /**
    * Removes a destination by its channel.
    *
-   * @throws as `addDestination`.
+   * @throws the errors of `addDestination`.
    * @cold
    */
   async removeDestination(channel: string, options?: WaitOptions): Promise<void> {

@@ -292,7 +292,7 @@ export class AeronCluster {
    * Claims space for a message. The claim covers only the message, and not the session's header in front of it.
    *
    * @param length of the message in bytes. Together with the header, it must fit into one frame.
-   * @returns as `offer`.
+   * @returns the same as `offer`.
    * @throws AeronError INVALID_ARGUMENT for a length out of bounds.
    */
   tryClaim(length: number, claim: BufferClaim): number {
@@ -387,7 +387,7 @@ export class AeronCluster {
     return this.#poll(false);
   }
 
-  /** As `pollEgress`, but the listener's `onMessage` and `onForeignMessage` may return a `ControlledAction`. */
+  /** Like `pollEgress`, but the listener's `onMessage` and `onForeignMessage` may return a `ControlledAction`. */
   controlledPollEgress(): number {
     return this.#poll(true);
   }

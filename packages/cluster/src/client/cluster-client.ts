@@ -141,7 +141,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /**
    * Offers a message, without waiting.
    *
-   * @returns as `Publication.offer`: NOT_CONNECTED while there is no leader or no session, CLOSED only after `close`.
+   * @returns the same as `Publication.offer`: NOT_CONNECTED while there is no leader or no session, CLOSED only after
+   * `close`.
    */
   offer(message: MessageBytes | MessageParts): number {
     checkMessage(message);
@@ -199,7 +200,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * `onQuery`, and the log does not grow. A cluster that can't do that, such as a Java cluster, treats the query as an
    * ordinary message. The response to a query can arrive after the responses to later requests.
    *
-   * @throws as `request`.
+   * @throws the errors of `request`.
    */
   query(
     message: MessageBytes | MessageParts,
@@ -247,7 +248,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return this.#poller.messages(options.signal);
   }
 
-  /** The same as `messages()`, for `for await (const message of client)`. */
+  /** Same as `messages()`, for `for await (const message of client)`. */
   [Symbol.asyncIterator](): AsyncIterator<ClusterMessage, undefined> {
     return this.messages();
   }
@@ -296,14 +297,16 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     );
   }
 
-  /** Promotes a standby to a voter. The standby must have caught up. @throws as `addMember`. */
+  /** Promotes a standby to a voter. The standby must have caught up. @throws the errors of `addMember`. */
   async promoteMember(idOrAddress: number | string, options: ClusterWaitOptions = {}): Promise<ClusterMemberInfo> {
     checkArgument('idOrAddress', idOrAddress, ID_OR_ADDRESS);
     checkOptions('options', options, WAIT_OPTIONS);
     return await this.#changeMembership({ action: 'promote', target: String(idOrAddress), address: '' }, options);
   }
 
-  /** Changes a member's address. If the member still runs at the old one, it stops. @throws as `addMember`. */
+  /**
+   * Changes a member's address. If the member still runs at the old one, it stops. @throws the errors of `addMember`.
+   */
   async moveMember(
     idOrAddress: number | string,
     address: string,
@@ -315,7 +318,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return await this.#changeMembership({ action: 'move', target: String(idOrAddress), address }, options);
   }
 
-  /** Removes a member, which then stops. @throws as `addMember`, also if the cluster has no such member. */
+  /** Removes a member, which then stops. @throws the errors of `addMember`, also if the cluster has no such member. */
   async removeMember(idOrAddress: number | string, options: ClusterWaitOptions = {}): Promise<void> {
     checkArgument('idOrAddress', idOrAddress, ID_OR_ADDRESS);
     checkOptions('options', options, WAIT_OPTIONS);

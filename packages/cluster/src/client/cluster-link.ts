@@ -126,7 +126,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
       : Math.min(metadata.maxMessageLength, publicationLimit) - SESSION_HEADER_LENGTH;
   }
 
-  /** Offers a message, which also counts as a keep-alive. @returns as `Publication.offer`. */
+  /** Offers a message, which also counts as a keep-alive. @returns the same as `Publication.offer`. */
   offer(message: MessageBytes | MessageParts, isQuery: boolean): number {
     const { session } = this;
     const result = (isQuery ? session?.offerQuery(message) : session?.offer(message)) ?? NOT_CONNECTED;

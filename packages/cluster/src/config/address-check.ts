@@ -148,7 +148,7 @@ export function portFindings({ resolved }: AddressView): AddressFinding[] {
   return checkPortNumbers(resolved.filter(({ memberId }) => memberId !== undefined));
 }
 
-/** Starts a server, and keeps the check running until that server closes. @throws what `start` throws. */
+/** Starts a server, and keeps the check running until that server closes. @throws any error from `start`. */
 export async function startChecked<Started extends Pick<Server, 'close'>>(
   check: AddressCheck,
   logger: ComponentLogger,

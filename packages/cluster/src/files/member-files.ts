@@ -66,7 +66,7 @@ type Changes = Partial<Omit<MemberRecord, 'diskId' | 'generation' | 'summary' | 
 interface PlannedChange {
   readonly changes: Changes;
   readonly record: MemberRecord;
-  /** The files that are not on the disk yet, in the order in which they are written. */
+  /** The files that are not durable yet, in the order in which they are written. */
   readonly names: FileName[];
   /** Whether the record's first copy is on disk and in effect, so that the change can no longer be abandoned. */
   isCommitted: boolean;
@@ -120,7 +120,7 @@ export class MemberFiles {
   #asyncChange: PlannedChange | undefined;
 
   /**
-   * Verifies, restores or creates the files. @throws AeronError FILE_ACCESS if unrepairable; what `identify` throws.
+   * Verifies, restores or creates the files. @throws AeronError FILE_ACCESS if unrepairable; any error from `identify`.
    */
   constructor(
     { clock, files, host }: Pick<Platform, 'clock' | 'files' | 'host'>,
@@ -287,7 +287,7 @@ export class MemberFiles {
 
   /**
    * Like `change`, but it does not block the thread. Without arguments, it stores the edits of `recordingLog`. If
-   * another change is made in the meantime, the task ends when both are on the disk.
+   * another change is made in the meantime, the task ends when both are durable.
    *
    * @throws an I/O error.
    */

@@ -35,7 +35,7 @@ export interface Vote {
   readonly candidateTermId: number;
   /** The end of the member's log when it voted. */
   readonly logPosition: number;
-  /** Milliseconds since 1970. */
+  /** Milliseconds since the Unix epoch. */
   readonly timestamp: number;
 }
 

@@ -84,7 +84,7 @@ export class RecordingLog {
   /**
    * Adds an open term, and ends the previous term where the new one begins. Skipped terms, in which no leader was
    * elected, are filled in as empty terms. If the term is already stored, it is opened again. The method returns once
-   * the change is on the disk.
+   * the change is durable.
    */
   storeTerm(term: NewTerm): void {
     const last = this.terms.at(-1);
@@ -121,7 +121,7 @@ export class RecordingLog {
 
   /**
    * Removes the entries of all terms after `leadershipTermId`, and ends that term at `logPosition`. Returns once the
-   * change is on the disk.
+   * change is durable.
    */
   truncate(leadershipTermId: number, logPosition: number): void {
     this.#remove((entry) => entry.leadershipTermId > leadershipTermId);
@@ -173,7 +173,7 @@ export class RecordingLog {
     return this.invalidate(({ type, logPosition }) => type !== 'TERM' && logPosition === newest).length > 0;
   }
 
-  /** Returns once all changes are on the disk. */
+  /** Returns once all changes are durable. */
   sync(): void {
     this.#file.syncData();
   }

@@ -75,7 +75,7 @@ export const SINGLE_THREAD_DEFAULTS = {
 export const FOLLOW_AFTER_TRANSFER_MS = 300;
 
 export interface ClusterNodeOptions {
-  /** The parts to run in this process. A part that is left out runs in another process. */
+  /** The components to run in this process. A component that is left out runs in another process. */
   readonly parts: readonly NodePart[];
   readonly sources: NodeSources;
   /** The service modules, in the order of their service ids. If empty, the module comes from the settings. */
@@ -84,7 +84,7 @@ export interface ClusterNodeOptions {
   readonly serviceThreadModule: string;
   /** Receives the errors of driver, archive and consensus module. */
   readonly errorHandler?: ErrorHandler | undefined;
-  /** Receives the log messages and the errors of all parts. */
+  /** Receives the log messages and the errors of all components. */
   readonly logger: ComponentLogger;
   /** Aborts a new member's wait for its cluster. */
   readonly signal?: AbortSignal;
@@ -98,10 +98,10 @@ export interface RunningNode extends Component {
 }
 
 /**
- * Launches the parts one after the other. When one part exits, the others are closed. On `close`, a leader first
- * transfers leadership.
+ * Launches the components one after the other. When one component exits, the others are closed. On `close`, a leader
+ * first transfers leadership.
  *
- * @throws what the parts throw.
+ * @throws any error from the components.
  */
 export async function launchNode(options: ClusterNodeOptions): Promise<RunningNode & Reloadable> {
   preferArenas();
@@ -159,7 +159,7 @@ class NodeLauncher implements Reloadable {
   readonly #invokesDriver: boolean;
   readonly #invokesArchive: boolean;
   readonly #agent: NodeAgent;
-  /** For the errors that no part has logged. */
+  /** For the errors that no component has logged. */
   readonly #onError: ErrorHandler;
   /**
    * Consensus module and services. Only services in this process are restarted with the module. Services in another
@@ -204,7 +204,7 @@ class NodeLauncher implements Reloadable {
     this.#agent = new NodeAgent(this.#platform);
   }
 
-  /** The functions that start the parts, in order. The parts close in reverse order. */
+  /** The functions that start the components, in order. The components close in reverse order. */
   starts(): readonly (() => Promise<Component>)[] {
     return [
       ...(this.#hasPart('module') ? [() => this.#startThread()] : []),
@@ -364,7 +364,7 @@ class NodeLauncher implements Reloadable {
 }
 
 // Runs the parts of a node in one thread, as stages of one schedule. So a message goes from the socket to the log, to
-// the disk and into a report without a context switch, and a part without work is not run.
+// the disk and into a report without a context switch, and a component without work is not run.
 
 const STAGES = { driver: 0, archive: 1, module: 2 };
 /**
@@ -377,7 +377,7 @@ const BACKLOG_WORK_COUNT = 10;
 export class NodeAgent implements Agent {
   readonly roleName = 'cluster-node';
   readonly schedule: Schedule;
-  /** Whether the event loop must keep running, as it must while the parts start. */
+  /** Whether the event loop must keep running, as it must while the components start. */
   needsEventLoop = true;
 
   constructor(ports: ScheduleDependencies) {
@@ -385,8 +385,8 @@ export class NodeAgent implements Agent {
   }
 
   /**
-   * Adds a part, which runs until its agent closes. The module is the last stage, and can be added again after it has
-   * closed.
+   * Adds a component, which runs until its agent closes. The module is the last stage, and can be added again after it
+   * has closed.
    */
   add(part: keyof typeof STAGES, invoker: AgentInvoker): void {
     const cycles = part === 'module' ? MODULE_CYCLES : 1;

@@ -61,8 +61,8 @@ function withStorageReserve(sources: NodeSources): NodeSources {
 }
 
 /**
- * Checks, before any part starts, that no directory of the node has files of a newer format. Each part also checks its
- * own directory, but by then the earlier parts have already written to theirs.
+ * Checks, before any component starts, that no directory of the node has files of a newer format. Each component also
+ * checks its own directory, but by then the earlier components have already written to theirs.
  *
  * @throws AeronError FORMAT_TOO_NEW.
  */

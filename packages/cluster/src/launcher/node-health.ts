@@ -44,7 +44,10 @@ export interface NodeHealth extends Health {
   readonly commitPosition?: number;
 }
 
-/** Serves the health probes, if an endpoint is set. @returns a part that never exits. @throws as `serveProbes`. */
+/**
+ * Serves the health probes, if an endpoint is set. @returns a component that never exits. @throws the errors of
+ * `serveProbes`.
+ */
 export async function serveNodeProbes(
   endpoint: string | undefined,
   sources: NodeSources,

@@ -56,7 +56,7 @@ function sendAndAwait(report: string, request: string): Promise<void> {
   });
 }
 
-/** A part that can be unloaded and loaded again without settling `closed`. */
+/** A component that can be unloaded and loaded again without settling `closed`. */
 export class ReloadablePart implements Component {
   readonly closed: Promise<void>;
   readonly #start: () => Promise<Component>;
@@ -74,7 +74,7 @@ export class ReloadablePart implements Component {
     this.closed.catch(() => undefined); // a failure may come before the owner awaits `closed`, which still rejects
   }
 
-  /** Starts the part, unless it is closed. @throws the part's startup error. */
+  /** Starts the component, unless it is closed. @throws the component's startup error. */
   load(): Promise<void> {
     return this.#serialise(async () => {
       if (!this.#isClosing) {

@@ -50,7 +50,7 @@ export class ServiceThread {
    * Loads the service, and runs it.
    *
    * @returns the running thread. Its `info` says whether the service takes snapshots.
-   * @throws what `ClusteredServiceContainer.launch` throws.
+   * @throws any error from `ClusteredServiceContainer.launch`.
    */
   start(): Promise<RunningServer & { readonly info: unknown }> {
     this.#server.setKeepAlive(true);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { isRestartRequest } from '../protocol/restart-request.ts';
 
-/** Starts and closes the parts of a node: each part depends on the previous ones. */
+/** Starts and closes the parts of a node: each component depends on the previous ones. */
 
 export interface Component {
-  /** Settles when the part has exited. */
+  /** Settles when the component has exited. */
   readonly closed: Promise<void>;
   close(): Promise<void>;
   /** Called before `close` if a service failed. The consensus module may not have noticed that yet. */
@@ -12,10 +12,10 @@ export interface Component {
 }
 
 /**
- * Starts the parts one after the other. If a part can't start, or an already running part exits in the meantime, all
- * other parts are closed.
+ * Starts the components one after the other. If a component can't start, or an already running component exits in the
+ * meantime, all other components are closed.
  *
- * @throws what the part throws.
+ * @throws any error from the component.
  */
 export async function startParts(starts: readonly (() => Promise<Component>)[]): Promise<readonly Component[]> {
   const parts: Component[] = [];
@@ -24,7 +24,8 @@ export async function startParts(starts: readonly (() => Promise<Component>)[]):
     try {
       parts.push(await Promise.race([starting, firstExit(parts)]));
     } catch (error) {
-      // Close the part that was starting, if it still starts. Ignore its errors, because the caller gets the first one.
+      // Close the component that was starting, if it still starts. Ignore its errors, because the caller gets the first
+      // one.
       void starting.then(
         (part) => part.close().catch(() => undefined),
         () => undefined,
@@ -36,14 +37,14 @@ export async function startParts(starts: readonly (() => Promise<Component>)[]):
   return parts;
 }
 
-/** Closes all parts, even if one fails. */
+/** Closes all components, even if one fails. */
 export async function closeInReverse(parts: readonly Component[]): Promise<void> {
   for (const part of [...parts].reverse()) {
-    await part.close().catch(() => undefined); // the part has reported it to its own error handler
+    await part.close().catch(() => undefined); // the component has reported it to its own error handler
   }
 }
 
-/** Rejects when a running part exits, so that a starting part does not wait for it indefinitely. */
+/** Rejects when a running component exits, so that a starting component does not wait for it indefinitely. */
 function firstExit(parts: readonly Component[]): Promise<never> {
   return Promise.race(
     parts.map(async ({ closed }) => {
@@ -58,10 +59,10 @@ function firstExit(parts: readonly Component[]): Promise<never> {
 type PartStarters = readonly (() => Promise<Component>)[];
 
 /**
- * Starts the parts. When one exits, all are closed. They start again if one of them threw a `restartRequest`.
+ * Starts the components. When one exits, all are closed. They start again if one of them threw a `restartRequest`.
  *
  * @param plan is called for each start.
- * @throws what the parts throw in their first start.
+ * @throws any error from the components in their first start.
  */
 export async function startRestartable(plan: () => PartStarters): Promise<Component> {
   let parts = await startParts(plan());
@@ -93,12 +94,15 @@ export async function startRestartable(plan: () => PartStarters): Promise<Compon
   return { closed, close };
 }
 
-/** Wraps a part so that only a failure settles `closed`. In a cluster shutdown, the services exit before the module. */
+/**
+ * Wraps a component so that only a failure settles `closed`. In a cluster shutdown, the services exit before the
+ * module.
+ */
 export function ignoreCleanExit(part: Component): Component {
   return { closed: part.closed.then(() => new Promise(() => undefined)), close: () => part.close() };
 }
 
-/** The duty cycles that a driver needs to process the closed parts' commands and send its last packets. */
+/** The duty cycles that a driver needs to process the closed components' commands and send its last packets. */
 const LAST_CYCLE_COUNT = 32;
 
 /** Wraps an invoked driver, so that the last message of its member is sent before the driver closes. */
@@ -113,7 +117,8 @@ export function flushBeforeClose(driver: Component, invoker: { invoke(): number 
 }
 
 /**
- * Waits until a part exits or the node closes, then closes all parts. @returns their errors, if the exit was a failure.
+ * Waits until a component exits or the node closes, then closes all components. @returns their errors, if the exit was
+ * a failure.
  */
 async function runUntilExit(parts: readonly Component[], closing: Promise<void>): Promise<unknown[]> {
   const failures: unknown[] = [];

@@ -99,8 +99,8 @@ export class ActiveMember {
   #nextSampleNs = 0;
 
   /**
-   * Builds the parts in order, each from the parts before it. The jobs and the consensus rules get callbacks into this
-   * class, but do not call them during construction.
+   * Builds the components in order, each from the components before it. The jobs and the consensus rules get callbacks
+   * into this class, but do not call them during construction.
    *
    * @param slowJob the job that polls `housekeeping`. The member adds its own jobs to the same schedule.
    */
@@ -130,7 +130,7 @@ export class ActiveMember {
     this.#events = new RuleEvents(log, view);
     this.#watch = new LogMonitor(log, recovered.commitPosition, this.schedule.advanceJob);
 
-    // The parts that work with the other members, with operators, and with clients.
+    // The components that work with the other members, with operators, and with clients.
     const hasJavaPeer = (): boolean => inbox.hasJavaPeer;
     const toggle = new ControlToggle(counters.controlToggle);
     const trySnapshot = (): boolean => toggle.tryRequest('SNAPSHOT');
@@ -156,7 +156,7 @@ export class ActiveMember {
     this.#reserve = new StorageReserve(log, { view, admission: clients.admission, trySnapshot });
     this.#metrics = new LeaderMetrics(log, { view, progresses: dependencies.memberPositions, queries: this.#queries });
 
-    // The drivers of the parts above: effect execution, periodic work, and messages from members and services.
+    // The drivers of the components above: effect execution, periodic work, and messages from members and services.
     const status = new StatusReporter(log, view, inbox);
     const nodeControl = new NodeControl(shared, started.archive);
     const { maintenance } = this;
@@ -250,7 +250,7 @@ export class ActiveMember {
     });
   }
 
-  /** Maps each kind of message from the other members to the part that handles it. */
+  /** Maps each kind of message from the other members to the component that handles it. */
   #createInboxHandlers(
     { memberPositions }: MemberDependencies,
     { inbox, recoveryProbe }: StartedMember,
@@ -323,7 +323,7 @@ export class ActiveMember {
     return this.#now.ns <= this.#blockedCycleNs;
   };
 
-  /** Executes one effect of the rules. The parts that only observe effects see it first. */
+  /** Executes one effect of the rules. The components that only observe effects see it first. */
   #onEffect(effect: Effect): void {
     this.#events.onEffect(effect);
     this.#clockSync.onEffect(effect);

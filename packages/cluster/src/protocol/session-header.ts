@@ -38,7 +38,7 @@ export function newSessionHeader(): SessionMessageHeaderFlyweight {
  * Offers a header and a message as one message.
  *
  * @param message a range of bytes, a string, or parts. `offset` and `length` choose a part of a range.
- * @returns as `Publication.offer`.
+ * @returns the same as `Publication.offer`.
  */
 export function offerWithHeader(
   { buffer }: SessionMessageHeaderFlyweight,

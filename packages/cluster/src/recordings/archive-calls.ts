@@ -25,10 +25,7 @@ export function* recordedPosition(archive: ArchiveSession, recordingId: number):
   return (yield* awaitDone('ASK_POSITION', archive.request('MaxRecordedPositionRequest', { recordingId }))).relevantId;
 }
 
-/**
- * @returns the position up to which a recording is on the disk; undefined for a Java archive, which can't report
- * it.
- */
+/** @returns the position up to which a recording is durable; undefined for a Java archive, which can't report it. */
 export function* durablePosition(archive: ArchiveSession, recordingId: number): Task<number | undefined> {
   const request = archive.request('DurablePositionRequest', { recordingId });
   try {

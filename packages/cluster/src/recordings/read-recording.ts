@@ -55,7 +55,7 @@ export function openRange(archive: ArchiveSession, range: RecordingRange): Task<
  * Reads until `onMessage` returns true, or to the end of the range. Without `onMessage` the fragments are skipped.
  *
  * @returns the number of fragments.
- * @throws AeronError ARCHIVE if the replay ends early; what `onMessage` throws.
+ * @throws AeronError ARCHIVE if the replay ends early; any error from `onMessage`.
  */
 export function* readReplay({ image }: Replay, range: RecordingRange, onMessage?: OnMessage): Task<number> {
   let isDone = false;

@@ -218,7 +218,7 @@ export interface OpenSnapshot {
 /**
  * Reads a snapshot up to its body.
  *
- * @throws AeronError SNAPSHOT_UNUSABLE if it is incomplete, or of another kind; as `readReplay`.
+ * @throws AeronError SNAPSHOT_UNUSABLE if it is incomplete, or of another kind; the errors of `readReplay`.
  */
 export function* openSnapshot(
   archive: ArchiveSession,
@@ -274,7 +274,7 @@ export function* openSnapshot(
  * Reads the file lists in the services' snapshots.
  *
  * @param set the snapshots, in any order.
- * @throws as `openSnapshot`.
+ * @throws the errors of `openSnapshot`.
  */
 export function* readFileLists(
   archive: ArchiveSession,
@@ -297,7 +297,7 @@ export interface StoredSnapshot {
   readonly body: Iterable<{ readonly data: Uint8Array }>;
 }
 
-/** As `openSnapshot`, for a snapshot in the files of an archive or a backup. */
+/** Like `openSnapshot`, for a snapshot in the files of an archive or a backup. */
 export function readStoredSnapshot(
   recording: StoredRecording,
   owner: SnapshotLocation['owner'] = 'service',

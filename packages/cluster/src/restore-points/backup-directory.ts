@@ -47,7 +47,7 @@ export class BackupDirectory {
   readonly parts: PartStore;
   /** Oldest first. */
   points: readonly RestorePoint[] = [];
-  /** The points whose manifests can't be read. */
+  /** The restore points whose manifests can't be read. */
   corruptIds: readonly number[] = [];
   unfinished: PointFiles | undefined;
   readonly #files: Files;

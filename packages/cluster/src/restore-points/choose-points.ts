@@ -4,7 +4,7 @@ import type { BackupDirectory } from './backup-directory.ts';
 import { olderRestorePoint, partsWithin, type RestorePoint, timeText } from './manifest.ts';
 import { agesMsOf } from './point-times.ts';
 
-/** What to restore. If no field is set, the newest point is restored. */
+/** What to restore. If no field is set, the newest restore point is restored. */
 export interface RestoreTarget {
   readonly pointId?: number | undefined;
   readonly position?: number | undefined;
@@ -87,7 +87,7 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
 /**
  * Rejects a restore to a time if the backup has entries from before that time which the restore would omit.
  *
- * @param restored the point, ending with the position and the time of the last entry that is to be restored.
+ * @param restored the restore point, ending with the position and the time of the last entry that is to be restored.
  */
 export function checkNoGap(
   points: readonly RestorePoint[],
@@ -185,7 +185,7 @@ export function expiredIds(
   return [...corruptIds.filter((id) => id < (expired.at(-1) ?? 0) && isContinued(id)), ...droppedIds, ...expired];
 }
 
-/** Returns the incarnations in a backup, except that of the newest point. */
+/** Returns the incarnations in a backup, except that of the newest restore point. */
 export function earlierIncarnations(points: readonly RestorePoint[]): string[] {
   return [...new Set(points.map(({ incarnation }) => incarnation))].filter(
     (each) => each !== points.at(-1)?.incarnation,

@@ -20,7 +20,7 @@ interface Mirror {
   readonly platform: Platform;
   readonly directory: string;
   readonly archiveDirectory: string;
-  /** The backup that receives the new point. */
+  /** The backup that receives the new restore point. */
   readonly backup: BackupDirectory;
   readonly progress: Progress;
 }

@@ -89,7 +89,7 @@ export interface ClockRegression {
 
 /** A set of snapshots, their service files, and the log after them. A restore can end anywhere in that log. */
 export interface SnapshotsAndLog {
-  /** The cluster's time at the start of the log, in ms since 1970. */
+  /** The cluster's time at the start of the log, in ms since the Unix epoch. */
   readonly startTimeMs: number;
   /** The snapshots, with the consensus module's first. There are none if the log begins at 0. */
   readonly snapshots: readonly PointSnapshot[];
@@ -100,9 +100,12 @@ export interface SnapshotsAndLog {
 
 export interface RestorePoint extends PointFiles, SnapshotsAndLog {
   readonly id: number;
-  /** The cluster's time of the last entry. The point contains every command that was acknowledged before this time. */
+  /**
+   * The cluster's time of the last entry. The restore point contains every command that was acknowledged before this
+   * time.
+   */
   readonly timeMs: number;
-  /** When the point was stored, by the clock of the backup's machine. */
+  /** When the restore point was stored, by the clock of the backup's machine. */
   readonly takenAtMs?: number | undefined;
   /** Set if the member detected that cluster time was ahead of the wall clocks, up to `endPosition`. */
   readonly timeAhead?: { readonly aheadMs: number; readonly endPosition: number } | undefined;
@@ -115,9 +118,12 @@ export interface RestorePoint extends PointFiles, SnapshotsAndLog {
   readonly unverifiedIds?: readonly number[] | undefined;
   /** The member's last leadership term, if the member can identify it. */
   readonly term?: TermIdentity | undefined;
-  /** Where the member's last leadership term began. Undefined for a point from a mirror. */
+  /** Where the member's last leadership term began. Undefined for a restore point from a mirror. */
   readonly termBaseLogPosition?: number | undefined;
-  /** The members of the cluster. Undefined for a point from a mirror of Java Aeron, which does not know the members. */
+  /**
+   * The members of the cluster. Undefined for a restore point from a mirror of Java Aeron, which does not know the
+   * members.
+   */
   readonly configuration: MemberConfiguration | undefined;
   /** The member's oldest snapshots, and its log from there up to `snapshots`. Only a restore with `--to` needs them. */
   readonly older?: SnapshotsAndLog | undefined;
@@ -241,12 +247,12 @@ function isWellFormed({
   );
 }
 
-/** The parts that a restore of the point reads. */
+/** The parts that a restore of the restore point reads. */
 export function partsOf({ snapshots, log, files }: SnapshotsAndLog): BackupPart[] {
   return [...snapshots, log, ...files].flatMap(({ parts }) => parts);
 }
 
-/** Returns the `older` range of a point as a restorable point, or an empty list if there is none. */
+/** Returns the `older` range of a restore point as a restorable point, or an empty list if there is none. */
 export function olderRestorePoint({ older, ...point }: RestorePoint): RestorePoint[] {
   return older === undefined ? [] : [{ ...point, ...older, timeMs: point.startTimeMs }];
 }

@@ -8,7 +8,7 @@ import type { RestorePoint } from './manifest.ts';
 /** Not retryable, because only the operator can accept another incarnation. */
 export class OtherIncarnationError extends AeronError {}
 
-/** How a point relates to the earlier ones. */
+/** How a restore point relates to the earlier ones. */
 export type Lineage = Pick<RestorePoint, 'continuedId' | 'incarnation' | 'unverifiedIds'>;
 
 /** Returns the newest restore point with this incarnation id, ignoring its suffix. */

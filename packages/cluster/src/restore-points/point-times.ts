@@ -40,7 +40,7 @@ function agesFromIntervals(timesMs: readonly number[]): number[] {
 /**
  * Checks whether a restore to a time may omit entries only because cluster time was ahead.
  *
- * @param restored the point, ending with the last entry that is to be restored.
+ * @param restored the restore point, ending with the last entry that is to be restored.
  * @param nextTimeMs the time of the first entry that is omitted.
  * @param nowMs the local time, used as a reference in case the backup's clock was ahead too.
  * @returns a warning if the jump probably came after the target, or if the reference clock may be the skewed one.

@@ -35,7 +35,7 @@ import { ReplayCopy } from './replay-copy.ts';
  * election.
  */
 const STALL_TIMEOUT_NS = 3e9;
-/** Maximum number of replaced point ids in a manifest. It covers more than an hour in follow mode. */
+/** Maximum number of replaced restore point ids in a manifest. It covers more than an hour in follow mode. */
 const MAX_REPLACED_COUNT = 2000;
 /**
  * Maximum failed attempts to copy the log between two restore points. That part of the log may be corrupt, and neither
@@ -44,7 +44,7 @@ const MAX_REPLACED_COUNT = 2000;
 const MAX_FAILED_BRIDGE_COUNT = 2;
 
 export interface TakerDependencies extends CopyDependencies {
-  /** Whether the backup keeps receiving the log after the first point (follow mode). */
+  /** Whether the backup keeps receiving the log after the first restore point (follow mode). */
   readonly follows: boolean;
   readonly acceptedIncarnation: string | undefined;
 }
@@ -53,9 +53,15 @@ export interface TakerDependencies extends CopyDependencies {
 export interface RetryState {
   /** The id of the newest restore point of this run. It is the only point that the run may replace. */
   pointId: number | undefined;
-  /** The number of attempts since `pointId` that failed while copying the log between that point and the snapshot. */
+  /**
+   * The number of attempts since `pointId` that failed while copying the log between that restore point and the
+   * snapshot.
+   */
   failedLogCopyCount: number;
-  /** Whether an attempt failed since `pointId`. If so, a failure to copy the older log no longer fails the point. */
+  /**
+   * Whether an attempt failed since `pointId`. If so, a failure to copy the older log no longer fails the restore
+   * point.
+   */
   hasFailed: boolean;
 }
 
@@ -106,7 +112,7 @@ export class RestorePointTaker {
     this.#archive?.close();
   }
 
-  /** Whether the next point needs this part. */
+  /** Whether the next restore point needs this part. */
   readonly isInUse = (name: string): boolean => this.#writer.parts.some((part) => part.name === name);
 
   *takeFirst(endpoints: readonly string[]): Task<RestorePoint> {

@@ -103,7 +103,7 @@ export class ClientSession {
    * Like `send`, but `write` puts the `length` bytes of the message into a buffer that the container provides. This is
    * Java Aeron's `tryClaim`, and it never needs a retry. `write` is called once on every member.
    *
-   * @throws what `write` throws; AeronError INVALID_ARGUMENT for a length beyond 16 MiB, CLUSTER_CALL_NOT_ALLOWED
+   * @throws any error from `write`; AeronError INVALID_ARGUMENT for a length beyond 16 MiB, CLUSTER_CALL_NOT_ALLOWED
    * inside another claim.
    */
   claim(length: number, write: ClaimWriter): void {

@@ -212,7 +212,8 @@ export class Cluster {
    * Like `offer`, but `write` puts the `length` bytes of the message into a buffer that the container provides. This is
    * Java Aeron's `tryClaim`, and it never needs a retry.
    *
-   * @throws as `offer`, and what `write` throws; AeronError CLUSTER_CALL_NOT_ALLOWED inside another claim.
+   * @throws the errors of `offer`, and any error from `write`; AeronError CLUSTER_CALL_NOT_ALLOWED inside another
+   * claim.
    */
   claim(length: number, write: ClaimWriter): void {
     this.#callbacks.requireEntry('claim');
@@ -236,7 +237,7 @@ export class Cluster {
     this.#link.scheduleTimer(correlationId, fields.deadline, this.#state.logPosition);
   }
 
-  /** Cancels a timer. No error if there is none. @throws as `scheduleTimer`. */
+  /** Cancels a timer. No error if there is none. @throws the errors of `scheduleTimer`. */
   cancelTimer(correlationId: number | bigint): void {
     this.#callbacks.requireEntry('cancelTimer');
     checkFields(CLUSTER_FIELD_TYPES.CancelTimer, { correlationId });
@@ -249,7 +250,7 @@ export class Cluster {
    * `onSessionClose` follows, through the log. Until then the client's messages still arrive: see
    * `ClientSession.isClosing`. It does nothing if the session is closing or closed.
    *
-   * @throws as `scheduleTimer`.
+   * @throws the errors of `scheduleTimer`.
    */
   closeSession(clusterSessionId: number): void {
     this.#callbacks.requireEntry('closeSession');
@@ -309,7 +310,7 @@ export class Cluster {
    * Adds a 32-bit hash to the digest that the members compare. Pass a hash of what the entry changed. Without this
    * call, the members detect that their states differ only when their responses or snapshots differ.
    *
-   * @throws as `scheduleTimer`.
+   * @throws the errors of `scheduleTimer`.
    * @internal
    */
   addToDigest(hash: number): void {

@@ -35,8 +35,8 @@ export interface ContainerDependencies extends ServerDependencies {
   /** The service. Needed unless the setting `serviceModule` names one. */
   readonly service?: ClusteredService;
   /**
-   * How the service uses the calling thread. As `cooperative` (default) it shares the thread's event loop. As `owner`
-   * it is faster, but blocks the event loop. With `invoked`, nothing runs until the application calls
+   * How the service uses the calling thread. With `cooperative` (default) it shares the thread's event loop. With
+   * `owner` it is faster, but blocks the event loop. With `invoked`, nothing runs until the application calls
    * `container.invoker.invoke()`.
    */
   readonly callingThread?: ThreadSharing | 'invoked';

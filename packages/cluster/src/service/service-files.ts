@@ -88,7 +88,7 @@ export class ServiceFiles {
    * Deletes a file, and does nothing if there is no such file. Never reuse the name: the file stays on the disk for as
    * long as a retained snapshot or a copy in progress needs it.
    *
-   * @throws as `append`.
+   * @throws the errors of `append`.
    */
   delete(name: string): void {
     const { callbacks, state, store } = this.#dependencies;
@@ -182,7 +182,7 @@ export class ServiceFiles {
    * Accepts the loss of whole blocks, on all members. From then on, no member verifies, repairs, reports or needs these
    * blocks. The bytes on the disk stay as they are.
    *
-   * @throws as `append`.
+   * @throws the errors of `append`.
    */
   abandon(name: string, from: number, to: number): void {
     const { callbacks, corruption, store } = this.#dependencies;

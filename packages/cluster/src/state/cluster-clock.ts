@@ -37,9 +37,9 @@ export const TIME_AHEAD_TIMER_ID = -1000;
 export type ClusterTime = Pick<SlewedClock, 'time' | 'timeMs' | 'nsUntil' | 'advanceTo'>;
 
 /**
- * The clock for the timestamps of log entries. It counts from 1970, never goes backwards, and never stalls. It advances
- * from the latest time that it was given, at the speed of the monotonic clock, even while the process is paused.
- * Timeouts do not use it.
+ * The clock for the timestamps of log entries. It counts from the Unix epoch, never goes backwards, and never stalls.
+ * It advances from the latest time that it was given, at the speed of the monotonic clock, even while the process is
+ * paused. Timeouts do not use it.
  *
  * @source aeron-cluster/MillisecondClusterClock, aeron-cluster/NanosecondClusterClock
  */

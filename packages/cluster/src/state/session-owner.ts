@@ -93,7 +93,7 @@ export function ownerOf(responseChannel: string): Identity | undefined {
 
 const owners = new WeakMap<object, Identity | undefined>();
 
-/** As `ownerOf`, but parses the channel of a session only once. */
+/** Like `ownerOf`, but parses the channel of a session only once. */
 export function sessionOwner(session: { readonly responseChannel: string }): Identity | undefined {
   if (!owners.has(session)) {
     owners.set(session, ownerOf(session.responseChannel));

@@ -8,8 +8,8 @@ import { type LogCode, loggerFromSink, withoutErrors } from '@aeron/core/interna
 import type { ClusterToolContext } from './tool-context.ts';
 
 /**
- * The timeouts are long because all parts share one thread. Otherwise a slow disk or service would look like a dead
- * client.
+ * The timeouts are long because all components share one thread. Otherwise a slow disk or service would look like a
+ * dead client.
  */
 const DEFAULTS = {
   'aeron.archive.protect.recordings': 'true',

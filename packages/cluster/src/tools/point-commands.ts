@@ -118,7 +118,7 @@ export function* prune(
 function existingBackup({ directory, platform }: ClusterToolContext): BackupDirectory {
   const backup = new BackupDirectory(platform.files, directory).load();
   if (backup.nextId === 1) {
-    choosePoint(backup, {}); // there is no point, so this throws the same error as a restore would
+    choosePoint(backup, {}); // there is no restore point, so this throws the same error as a restore would
   }
   return backup;
 }

@@ -107,7 +107,7 @@ async function planFromArguments(context: ClusterToolContext, endpoints: string)
 class BackupRun {
   readonly #context: ClusterToolContext;
   readonly #dependencies: TakerDependencies;
-  /** The failures since the last point. */
+  /** The failures since the last restore point. */
   #outage: { readonly sinceNs: number; attempts: number } | undefined;
   readonly #retryState: RetryState = { pointId: undefined, failedLogCopyCount: 0, hasFailed: false };
   #hasPoint = false;

@@ -48,7 +48,9 @@ export async function verifyBackup(context: ClusterToolContext, serviceModules: 
   }
 }
 
-/** Reads each part once. @returns the number of points. @throws AeronError if a part or a manifest is corrupt. */
+/**
+ * Reads each part once. @returns the number of restore points. @throws AeronError if a part or a manifest is corrupt.
+ */
 async function readParts(context: ClusterToolContext, backup: BackupDirectory): Promise<number> {
   const { pointId } = context.settings;
   const points = pointId === undefined ? backup.points : [choosePoint(backup, { pointId })];

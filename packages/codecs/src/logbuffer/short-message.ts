@@ -90,7 +90,7 @@ export function tryAppendShortExclusive(
   return APPENDED;
 }
 
-/** Appends a whole array that fits one frame to a log with several writers. @returns as `tryAppendShort`. */
+/** Appends a whole array that fits one frame to a log with several writers. @returns the same as `tryAppendShort`. */
 export function tryAppendArray(log: PublicationLog, source: Uint8Array): number {
   const { length } = source;
   const result = length <= log.maxPayloadLength ? tryClaimShort(log, length) : USE_SLOW_PATH;
@@ -115,7 +115,7 @@ export function tryAppendArrayExclusive(log: PublicationLog, source: Uint8Array)
 /**
  * Appends a message that fits one frame, from any offset, to a log with several writers.
  *
- * @returns as `tryAppendShort`.
+ * @returns the same as `tryAppendShort`.
  */
 export function tryAppendFrame(log: PublicationLog, source: PayloadSource, offset: number, length: number): number {
   if (!(length <= log.maxPayloadLength) || !isInBounds(source, offset, length)) {
@@ -151,7 +151,7 @@ export function tryAppendFrameExclusive(
  * Appends a message in parts to a log with several writers.
  *
  * @param length total length; the parts were checked.
- * @returns as `tryAppendShort`.
+ * @returns the same as `tryAppendShort`.
  */
 export function tryAppendShortParts(log: PublicationLog, parts: readonly MessagePart[], length: number): number {
   const result = length <= log.maxPayloadLength ? tryClaimShort(log, length) : USE_SLOW_PATH;

@@ -44,7 +44,7 @@ export type SbeHandlers<M extends SbeMessages, Context, Result> = {
 };
 
 /**
- * The same as {@link SbeHandlers}, but lets TypeScript infer `Context`, which is impossible through a mapped type. The
+ * Same as {@link SbeHandlers}, but lets TypeScript infer `Context`, which is impossible through a mapped type. The
  * first branch of the conditional type exists only for that inference, and is never chosen. `Result` is not inferred,
  * because handlers whose results are unused may return different types.
  */

@@ -46,7 +46,7 @@ export class DutyCycleTracker {
     this.reportMeasurement(durationNs);
   }
 
-  /** As `measureAndUpdate`, but takes the time in an object, because V8 could allocate a number argument. */
+  /** Like `measureAndUpdate`, but takes the time in an object, because V8 could allocate a number argument. */
   measureUntil(now: { readonly ns: number }): void {
     this.reportMeasurement(now.ns - this.timeOfLastUpdateNs);
     this.timeOfLastUpdateNs = now.ns;

@@ -60,7 +60,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
   readonly wordCapacity: number = 0;
   /** A copy of `bytes.buffer`, because V8 needs a call to read that property. @internal */
   readonly memory: ArrayBufferLike = NO_BYTES;
-  /** The same as `bytes.byteOffset`. @internal */
+  /** Same as `bytes.byteOffset`. @internal */
   readonly memoryOffset: number = 0;
   readonly bytes: Uint8Array = NO_VIEWS.bytes;
   readonly view: DataView = NO_VIEWS.view;
@@ -241,7 +241,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     return loadInt64(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8));
   }
 
-  /** As `getInt64`, but stores the result in `target[0]`, which avoids the allocation of a large number. */
+  /** Like `getInt64`, but stores the result in `target[0]`, which avoids the allocation of a large number. */
   getInt64Into(offset: number, target: Float64Array): void {
     loadInt64Into(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8), target);
   }
@@ -301,7 +301,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     store(this.bigInt64, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8), value);
   }
 
-  /** As `compareAndSetInt64`, with all 64 bits. Allocates. */
+  /** Like `compareAndSetInt64`, with all 64 bits. Allocates. */
   compareAndSetBigInt64(offset: number, expected: bigint, value: bigint): boolean {
     return (
       compareExchange(

@@ -124,7 +124,7 @@ export function copyFragment(
   }
 }
 
-/** As `copyBytes`, for a short length and offsets that are multiples of 8. */
+/** Like `copyBytes`, for a short length and offsets that are multiples of 8. */
 export function copyLongs(
   target: CopyViews,
   targetOffset: number,

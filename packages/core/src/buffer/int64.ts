@@ -51,7 +51,7 @@ export function loadInt64(views: Int64Views, index: number): number {
 }
 
 /**
- * As `loadInt64`, but stores the result in `target[0]`. This avoids an allocation: V8 allocates a large number that a
+ * Like `loadInt64`, but stores the result in `target[0]`. This avoids an allocation: V8 allocates a large number that a
  * function returns, unless the call is inlined.
  */
 export function loadInt64Into(views: Int64Views, index: number, target: Float64Array): void {
@@ -126,7 +126,7 @@ export class Int64Cell {
   value = 0;
 }
 
-/** As `loadInt64Volatile`, into a cell. */
+/** Like `loadInt64Volatile`, into a cell. */
 export function loadInt64VolatileCell(views: Int64Views, index: number, cell: Int64Cell): void {
   scratchFloat[0] = views.float64[index] as number;
   const low = scratchWords[0] as number;
@@ -142,7 +142,7 @@ export function loadInt64VolatileCell(views: Int64Views, index: number, cell: In
   }
 }
 
-/** As `storeInt64Release`, from a cell. */
+/** Like `storeInt64Release`, from a cell. */
 export function storeInt64ReleaseCell(views: Int64Views, index: number, { value }: Int64Cell): void {
   if (value >= 0 && value <= MAX_EXACT && views.int32[(index << 1) + 1] === ((value / TWO_POW_32) | 0)) {
     storeInt32Release(views.int32, index << 1, value | 0);

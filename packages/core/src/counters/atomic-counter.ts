@@ -65,19 +65,19 @@ export class AtomicCounter {
     return loadInt64Volatile(this.buffer, this.offset >> 3);
   }
 
-  /** As `get`, but reads into a cell, without allocating. @returns whether the cell's value has changed. @internal */
+  /** Like `get`, but reads into a cell, without allocating. @returns whether the cell's value has changed. @internal */
   getInto(cell: Int64Cell): boolean {
     const before = cell.value;
     loadInt64VolatileCell(this.buffer, this.offset >> 3, cell);
     return cell.value !== before;
   }
 
-  /** As `set`, without allocating. @internal */
+  /** Like `set`, without allocating. @internal */
   setFrom(cell: Int64Cell): void {
     storeInt64ReleaseCell(this.buffer, this.offset >> 3, cell);
   }
 
-  /** As `setFrom`, but skips the write if the counter already has this value. @internal */
+  /** Like `setFrom`, but skips the write if the counter already has this value. @internal */
   updateFrom(cell: Int64Cell): void {
     loadInt64VolatileCell(this.buffer, this.offset >> 3, current);
     if (cell.value !== current.value) {
@@ -85,7 +85,7 @@ export class AtomicCounter {
     }
   }
 
-  /** As `proposeMaxRelease`, without allocating. @internal */
+  /** Like `proposeMaxRelease`, without allocating. @internal */
   proposeMaxFrom(cell: Int64Cell): void {
     loadInt64VolatileCell(this.buffer, this.offset >> 3, current);
     if (cell.value > current.value) {
@@ -93,7 +93,7 @@ export class AtomicCounter {
     }
   }
 
-  /** As `getAndAddRelease`, but returns nothing, because V8 might allocate a returned number on the heap. */
+  /** Like `getAndAddRelease`, but returns nothing, because V8 might allocate a returned number on the heap. */
   addRelease(delta: number): void {
     loadInt64VolatileCell(this.buffer, this.offset >> 3, current);
     current.value += delta;
@@ -169,7 +169,7 @@ export class AtomicCounter {
     }
   }
 
-  /** As `proposeMax`, for a single writer. */
+  /** Like `proposeMax`, for a single writer. */
   proposeMaxRelease(proposed: number): boolean {
     if (proposed <= loadInt64(this.buffer, this.offset >> 3)) {
       return false;

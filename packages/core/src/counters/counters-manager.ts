@@ -89,7 +89,7 @@ export class CountersManager extends CountersReader {
     return counterId;
   }
 
-  /** As `allocate`, with key and label as bytes of any content. */
+  /** Like `allocate`, with key and label as bytes of any content. */
   allocateFromBytes(typeId: number, key: Uint8Array, label: Uint8Array): number {
     const counterId = this.nextCounterId();
     const offset = counterMetadataOffset(counterId);

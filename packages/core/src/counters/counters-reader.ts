@@ -81,7 +81,7 @@ export class CountersReader {
     }
   }
 
-  /** As `forEach`, with type id and key. */
+  /** Like `forEach`, with type id and key. */
   forEachMetadata(consumer: CounterMetadataConsumer): void {
     checkArgument('consumer', consumer, Expect.function);
     for (let id = this.nextAllocated(0); id !== NULL_COUNTER_ID; id = this.nextAllocated(id + 1)) {

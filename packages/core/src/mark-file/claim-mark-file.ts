@@ -69,7 +69,7 @@ export type MarkFilePlatform = Pick<Platform, 'clock' | 'files' | 'mapper' | 'ho
  * must call `close`, or the next start may have to wait; `startWithMarkFile` does that.
  *
  * @throws AeronError ACTIVE_MARK_FILE if another process owns the file; FILE_ACCESS, STORAGE_SPACE or MAPPING; the
- * signal's reason; what `checkExisting` throws.
+ * signal's reason; any error from `checkExisting`.
  */
 export async function claimMarkFile(platform: MarkFilePlatform, options: MarkFileOptions): Promise<MarkFile> {
   const { path } = options;

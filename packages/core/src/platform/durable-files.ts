@@ -6,8 +6,8 @@ import type { FileMode, FileSync, Files, OpenFile } from './platform.ts';
 const PERMISSION_ERROR_CODES: ReadonlySet<unknown> = new Set(['EACCES', 'EPERM']);
 
 /**
- * Replaces a file, and returns when the replacement is on the disk. After a crash, the file has either its old or its
- * new content.
+ * Replaces a file, and returns when the replacement is durable. After a crash, the file has either its old or its new
+ * content.
  */
 export function replaceFile(files: Files, path: string, content: Uint8Array): void {
   files.rename(writeReplacement(files, path, content), path);
@@ -54,7 +54,7 @@ export function syncFile(files: Files, path: string): void {
   withOpenFile(files, path, 'read-write', (file) => file.sync());
 }
 
-/** As `OpenFile.startSync`, for a file that is not open. */
+/** Like `OpenFile.startSync`, for a file that is not open. */
 export function startFileSync(files: Files, path: string, includesMetadata = false): FileSync {
   return withOpenFile(files, path, 'read-write', (file) => file.startSync(includesMetadata));
 }
@@ -67,7 +67,7 @@ export function syncParentDirectories(files: Files, directory: string): void {
   Array.from(syncEachParentDirectory(files, directory));
 }
 
-/** As `syncParentDirectories`, but it yields before each sync. */
+/** Like `syncParentDirectories`, but it yields before each sync. */
 export function* syncEachParentDirectory(files: Files, directory: string): Generator<string, void, void> {
   for (let end = directory.lastIndexOf('/'); end >= 0; end = directory.lastIndexOf('/', end - 1)) {
     yield 'SYNC_DIRECTORY';

@@ -18,7 +18,7 @@ export const PORT_MAX = 65_535;
  * @source agrona/NanoClock
  */
 export interface Clock {
-  /** Wall clock, ms since 1970. */
+  /** Wall clock, ms since the Unix epoch. */
   epochMs(): number;
   /** Monotonic time in ns. Its zero is arbitrary and the same for all threads of a process. Exact for 104 days. */
   nanoTime(): number;
@@ -90,16 +90,16 @@ export interface OpenFile {
    * @param reservedLength the bytes at the start that an earlier call reserved. Skipping those bytes saves time.
    */
   allocate(length: number, reservedLength?: number): void;
-  /** Returns once content and length are on the disk. Enough to read the file back after a power failure. */
+  /** Returns once content and length are durable. Enough to read the file back after a power failure. */
   syncData(): void;
   /**
-   * As `syncData`, with the other metadata, such as the modification time. Neither covers the file's name: see
+   * Like `syncData`, with the other metadata, such as the modification time. Neither covers the file's name: see
    * `Files.syncDirectory`.
    */
   sync(): void;
   /**
-   * As `syncData`, without blocking the thread. Covers what was written before the call. The file may be closed in the
-   * meantime. The thread's event loop must run for `state` to change.
+   * Like `syncData`, without blocking the thread. Covers what was written before the call. The file may be closed in
+   * the meantime. The thread's event loop must run for `state` to change.
    *
    * @param includesMetadata true to sync the metadata too, as `sync` does.
    */
@@ -136,7 +136,7 @@ export interface Files {
   kind(path: string): PathKind;
   /** The length of the file in bytes. */
   length(path: string): number;
-  /** Modification time, ms since 1970. */
+  /** Modification time, ms since the Unix epoch. */
   modifiedMs(path: string): number;
   /** The mode bits, such as 0o600. Undefined where the operating system has none. */
   permissions(path: string): number | undefined;
@@ -149,7 +149,7 @@ export interface Files {
   /** Deletes a file. On Windows, this fails with EPERM if a process has mapped the file. */
   deleteFile(path: string): void;
   /**
-   * As `deleteFile`, without blocking the thread: freeing the pages of a large file takes many milliseconds. The
+   * Like `deleteFile`, without blocking the thread: freeing the pages of a large file takes many milliseconds. The
    * deletion counts as a pending sync.
    */
   startDelete(path: string): FileSync;
@@ -160,9 +160,9 @@ export interface Files {
    * Windows refuses to replace a file that is open, with EPERM.
    */
   rename(from: string, to: string): void;
-  /** Returns once the names in the directory are on the disk: files created, renamed and deleted in it. */
+  /** Returns once the names in the directory are durable: files created, renamed and deleted in it. */
   syncDirectory(path: string): void;
-  /** As `syncDirectory`, without blocking the thread: see `OpenFile.startSync`. */
+  /** Like `syncDirectory`, without blocking the thread: see `OpenFile.startSync`. */
   startDirectorySync(path: string): FileSync;
   read(path: string): Uint8Array;
   /** Replaces the content. */
@@ -695,7 +695,7 @@ export interface Cryptography {
   /** Compares in constant time. */
   isEqual(a: Uint8Array, b: Uint8Array): boolean;
   keyPair(privateKey: Uint8Array): KeyPair;
-  /** As `Aead.encrypt`, for one message with associated data. */
+  /** Like `Aead.encrypt`, for one message with associated data. */
   encrypt(key: Uint8Array, counter: number, associated: Uint8Array, plain: Uint8Array): Uint8Array;
   /** Decrypts one message with associated data. @returns undefined if authentication fails. */
   decrypt(key: Uint8Array, counter: number, associated: Uint8Array, encrypted: Uint8Array): Uint8Array | undefined;

@@ -22,7 +22,7 @@ export function throwInvalidUri(channel: string | ChannelUri, problem: MessageTe
   throw invalidUri(String(channel), problem);
 }
 
-/** As `throwInvalidUri`, if only a part of the channel is known. @throws AeronError INVALID_URI. */
+/** Like `throwInvalidUri`, if only a part of the channel is known. @throws AeronError INVALID_URI. */
 export function throwInvalidChannel(message: MessageText): never {
   throw new AeronError('INVALID_URI', message);
 }

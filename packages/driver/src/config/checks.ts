@@ -14,7 +14,7 @@ export function integerParameter(key: 'maxResend' | 'ttl') {
   return { uriParameter: name, min, max };
 }
 
-/** As `integerParameter`, for lengths in bytes. */
+/** Like `integerParameter`, for lengths in bytes. */
 export function sizeParameter(key: 'termLength' | 'mtu' | 'socketRcvbufLength' | 'socketSndbufLength') {
   const { name, kind } = URI_PARAMETERS[key];
   const { min = 0, max = INT32_MAX } = kind.bounds ?? {};

@@ -23,7 +23,7 @@ interface ArchiveInfo {
  * Starts the health endpoint. Does nothing if `endpoint` is undefined.
  *
  * @param archive omitted if the process runs only a driver.
- * @throws as `serveProbes`.
+ * @throws the errors of `serveProbes`.
  */
 export async function serveDriverProbes(
   endpoint: string | undefined,

@@ -212,7 +212,8 @@ export class MediaDriver implements AsyncDisposable {
   }
 
   /**
-   * Closes the driver because of an external error. As `close`, but the driver also records the error in its error log.
+   * Closes the driver because of an external error. Like `close`, but the driver also records the error in its error
+   * log.
    *
    * @returns a promise that rejects with the error, as `closed` does.
    * @internal
@@ -221,7 +222,7 @@ export class MediaDriver implements AsyncDisposable {
     return this.#runningDriver.server.fail(error);
   }
 
-  /** As `close`, for `await using`. */
+  /** Like `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

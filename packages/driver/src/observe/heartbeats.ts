@@ -26,7 +26,7 @@ export function stuckAgents(
   return findStuckAgents(heartbeats, nowMs);
 }
 
-/** As `stuckAgents`. @param heartbeats the name of each agent, and its last heartbeat as epoch time. */
+/** Same as `stuckAgents`. @param heartbeats the name of each agent, and its last heartbeat as epoch time. */
 export function findStuckAgents(
   heartbeats: readonly (readonly [string | undefined, number])[],
   nowMs: number,

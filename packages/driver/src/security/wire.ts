@@ -34,7 +34,7 @@ export const COOKIE_LENGTH = HEADER_LENGTH + COOKIE_SALT_LENGTH + MAC_LENGTH + A
 
 /** The encrypted payload of an initiation. */
 export interface InitiationPayload {
-  /** Microseconds since 1970. It identifies the initiation. */
+  /** Microseconds since the Unix epoch. It identifies the initiation. */
   readonly timestamp: number;
   /** The receiver's index of the session that this one replaces; 0 if there is none. */
   readonly previousIndex: number;

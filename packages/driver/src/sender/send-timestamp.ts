@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes the send timestamp (`channel-snd-ts-offset`, ns since 1970) into the first frame of a datagram, if that frame
- * starts a message and is long enough. Like Java Aeron, this code writes directly into the mapped term.
+ * Writes the send timestamp (`channel-snd-ts-offset`, ns since the Unix epoch) into the first frame of a datagram, if
+ * that frame starts a message and is long enough. Like Java Aeron, this code writes directly into the mapped term.
  *
  * The wall clock has a resolution of 1 ms. The monotonic clock adds the ns.
  *

@@ -25,7 +25,7 @@ function hashToScalar(...parts: Uint8Array[]): bigint {
 export interface TokenClaims {
   /** The name of the key's cluster. */
   readonly cluster: string;
-  /** The time of issue, in ms since 1970. */
+  /** The time of issue, in ms since the Unix epoch. */
   readonly issuedMs: number;
   readonly expiresMs: number;
   /** The token's `jti` claim, by which this one token can be revoked. */

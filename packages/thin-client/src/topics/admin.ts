@@ -114,7 +114,7 @@ export interface AdminCalls {
    * messages that wait for a retry become due.
    *
    * @returns the number of messages that became due.
-   * @throws as `inspect`.
+   * @throws the errors of `inspect`.
    */
   retryNow(
     topic: string,
@@ -137,7 +137,7 @@ export interface AdminCalls {
    * Reassigns a consumer instance's messages to other instances. The evicted instance's loop fails with FENCED.
    *
    * @param instance the instance's id, as `inspect` shows it.
-   * @throws as `inspect`.
+   * @throws the errors of `inspect`.
    */
   evict(topic: string, consumer: string, instance: number, options?: CallOptions): Promise<void>;
   /**

@@ -34,7 +34,7 @@ const RAW_VALUE = 'value, which was published as bytes';
 export interface MessageInfo {
   /** The number of the message in its topic. Offsets start at 0 and have no gaps. */
   readonly offset: number;
-  /** When the leader received the message, in ms since 1970. This time never decreases within a topic. */
+  /** When the leader received the message, in ms since the Unix epoch. This time never decreases within a topic. */
   readonly timeMs: number;
   readonly key: string | undefined;
   readonly headers: MessageHeaders;

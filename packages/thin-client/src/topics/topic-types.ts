@@ -155,7 +155,7 @@ export interface ReadableTopic<Body> {
   read<Name extends NameOf<Body> = NameOf<Body>>(
     options?: ReadOptions<Name>,
   ): AsyncGenerator<Stored<Only<Body, Name>>, void>;
-  /** Like `read`, but yields non-empty arrays of the messages that arrived together. @throws as `read`. */
+  /** Like `read`, but yields non-empty arrays of the messages that arrived together. @throws the errors of `read`. */
   readBatches<Name extends NameOf<Body> = NameOf<Body>>(
     options?: ReadOptions<Name>,
   ): AsyncGenerator<Stored<Only<Body, Name>>[], void>;
@@ -192,7 +192,9 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
     consumer: string,
     options?: ConsumeOptions<Name>,
   ): AsyncGenerator<Stored<Only<Body, Name>>, void>;
-  /** Like `consume`, but yields non-empty arrays of the messages that arrived together. @throws as `consume`. */
+  /**
+   * Like `consume`, but yields non-empty arrays of the messages that arrived together. @throws the errors of `consume`.
+   */
   consumeBatches<Name extends NameOf<Body> = NameOf<Body>>(
     consumer: string,
     options?: ConsumeOptions<Name>,

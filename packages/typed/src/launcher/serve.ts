@@ -111,11 +111,11 @@ export interface ServeOptions extends MemberCredentials, KeyFileOptions, Pattern
    * with options. With `true`, it listens on loopback, at the port of `self` plus 80. Default: no gateway.
    */
   readonly gateway?: boolean | string | GatewayOptions | undefined;
-  /** Called for the errors and warnings of all parts, which are also logged. */
+  /** Called for the errors and warnings of all components, which are also logged. */
   readonly errorHandler?: ErrorHandler | undefined;
   /**
-   * Receives the log messages of all parts. While the service blocks this thread, warnings also go to standard error.
-   * Default: standard error, as `aeron.log.level` and `aeron.log.format` specify.
+   * Receives the log messages of all components. While the service blocks this thread, warnings also go to standard
+   * error. Default: standard error, as `aeron.log.level` and `aeron.log.format` specify.
    */
   readonly logger?: Logger | undefined;
 }

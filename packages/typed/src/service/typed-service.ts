@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Turns a service definition into a `ClusteredService`, by wiring the replicated part to the member-local parts. */
+/**
+ * Turns a service definition into a `ClusteredService`, by wiring the replicated component to the member-local
+ * components.
+ */
 
 import { skipPackedValues } from '@aeron/base/internal';
 import type { Cluster, ClusteredService } from '@aeron/cluster';
@@ -63,7 +66,7 @@ export function createTypedService(service: Definition, options: MemberCredentia
 export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
   let state: ServiceState;
   let requests: Requests;
-  /** The parts to close when the service stops. Empty if the start failed. */
+  /** The components to close when the service stops. Empty if the start failed. */
   let closeables: readonly { close(): void }[] = [];
   /**
    * Whether a snapshot is due. Set after an operator accepts a message loss. Also set after an upgrade, so that the

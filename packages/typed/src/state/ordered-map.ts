@@ -96,7 +96,8 @@ export class Index {
 
   /**
    * Iterates over the entries whose first fields equal `prefix`, and whose next field is within the bounds. If the
-   * index changes meanwhile, the iteration continues after the last entry that it has returned, so it sees the changes.
+   * index changes in the meantime, the iteration continues after the last entry that it has returned, so it sees the
+   * changes.
    */
   *range(prefix: readonly unknown[] = [], bounds: Bounds<unknown> = {}): Generator<Entry> {
     const { gt, gte, lt, lte, reverse = false } = bounds;

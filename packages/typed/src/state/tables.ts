@@ -265,7 +265,7 @@ class ManagedTable {
     this.#store.heapBytes += heapBytes;
   }
 
-  /** Adds an index in steps, unless the table has it. The rows must not change meanwhile. */
+  /** Adds an index in steps, unless the table has it. The rows must not change in the meantime. */
   *build(name: string, spec: IndexSpec): Generator<void> {
     const index = new Index(spec);
     let count = 0;

@@ -61,7 +61,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     await this.#stopRecording(args);
   }
 
-  /** Like `stopRecording`. @returns false if there was nothing to stop. @throws as `request`. */
+  /** Like `stopRecording`. @returns false if there was nothing to stop. @throws the errors of `request`. */
   tryStopRecording(subscriptionId: number, options?: ArchiveWaitOptions): Promise<boolean>;
   tryStopRecording(channel: string, streamId: number, options?: ArchiveWaitOptions): Promise<boolean>;
   async tryStopRecording(...args: StopRecordingArguments): Promise<boolean> {
@@ -73,12 +73,15 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('StopRecordingByIdentityRequest', { recordingId }, options)).relevantId !== 0;
   }
 
-  /** Stops a replay. No error if it has ended. @throws as `request`. */
+  /** Stops a replay. No error if it has ended. @throws the errors of `request`. */
   async stopReplay(replaySessionId: bigint, options?: ArchiveWaitOptions): Promise<void> {
     await this.request('StopReplayRequest', { replaySessionId }, options);
   }
 
-  /** Stops all replays of a recording. @param recordingId -1 for all replays of the archive. @throws as `request`. */
+  /**
+   * Stops all replays of a recording. @param recordingId -1 for all replays of the archive. @throws the errors of
+   * `request`.
+   */
   async stopAllReplays(recordingId: number, options?: ArchiveWaitOptions): Promise<void> {
     await this.request('StopAllReplaysRequest', { recordingId }, options);
   }
@@ -86,7 +89,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   /**
    * Up to `recordCount` recordings sorted by id, with possible gaps. `Infinity` lists all.
    *
-   * @throws as `request`.
+   * @throws the errors of `request`.
    */
   async listRecordings(
     fromRecordingId: number,
@@ -98,8 +101,8 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   }
 
   /**
-   * Like `listRecordings`, but only for one stream id, and only for channels that contain a given substring. @throws as
-   * `request`.
+   * Like `listRecordings`, but only for one stream id, and only for channels that contain a given substring. @throws
+   * the errors of `request`.
    */
   async listRecordingsForUri(
     fromRecordingId: number,
@@ -117,7 +120,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('ListRecordingsForUriRequest', fields, options)).descriptors;
   }
 
-  /** One recording, or undefined if there is none with this id. @throws as `request`. */
+  /** One recording, or undefined if there is none with this id. @throws the errors of `request`. */
   async listRecording(recordingId: number, options?: ArchiveWaitOptions): Promise<RecordingDescriptor | undefined> {
     return (await this.request('ListRecordingRequest', { recordingId }, options)).descriptors[0];
   }
@@ -127,7 +130,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    *
    * @param pseudoIndex the number of subscriptions to skip, whether they match or not.
    * @param streamId undefined for all streams.
-   * @throws as `request`.
+   * @throws the errors of `request`.
    */
   async listRecordingSubscriptions(
     pseudoIndex: number,
@@ -150,7 +153,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * Finds the newest recording that has this stream id and session id, and whose channel contains `channelFragment`.
    *
    * @returns the recording id, or -1 if there is no such recording.
-   * @throws as `request`.
+   * @throws the errors of `request`.
    */
   async findLastMatchingRecording(
     minRecordingId: number,
@@ -208,7 +211,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * The position that a recording had at a point in time. Everything recorded later follows this position. Some older
    * messages may follow it too, usually less than a second's worth.
    *
-   * @throws as `getDurablePosition`.
+   * @throws the errors of `getDurablePosition`.
    */
   async getPositionAtTime(recordingId: number, time: Date, options?: ArchiveWaitOptions): Promise<number> {
     checkArgument('time', time, Expect.date);
@@ -229,7 +232,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * Deletes a stopped recording.
    *
    * @returns the number of segment files that the archive deletes.
-   * @throws as `truncateRecording`.
+   * @throws the errors of `truncateRecording`.
    */
   async purgeRecording(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('PurgeRecordingRequest', { recordingId }, options)).relevantId;
@@ -259,7 +262,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     await this.request('DetachSegmentsRequest', { recordingId, newStartPosition }, options);
   }
 
-  /** Deletes the files of detached segments. @returns the number of files. @throws as `request`. */
+  /** Deletes the files of detached segments. @returns the number of files. @throws the errors of `request`. */
   async deleteDetachedSegments(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('DeleteDetachedSegmentsRequest', { recordingId }, options)).relevantId;
   }
@@ -332,7 +335,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     await this.request('StopReplicationRequest', { replicationId }, options);
   }
 
-  /** Like `stopReplication`. @returns false if the replication had already ended. @throws as `request`. */
+  /** Like `stopReplication`. @returns false if the replication had already ended. @throws the errors of `request`. */
   async tryStopReplication(replicationId: number, options?: ArchiveWaitOptions): Promise<boolean> {
     return await falseOnErrorCode('UNKNOWN_REPLICATION', this.stopReplication(replicationId, options));
   }

@@ -17,7 +17,7 @@ type RequestFields = 'controlSessionId' | 'correlationId';
 
 /**
  * A recording. Stop position and stop timestamp are -1 while it is active. Lengths are in bytes, timestamps in ms since
- * 1970.
+ * the Unix epoch.
  *
  * @source aeron-archive/RecordingDescriptorConsumer
  */

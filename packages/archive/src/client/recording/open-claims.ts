@@ -34,7 +34,7 @@ export class OpenClaims {
     return open.reduce((lowest, { startPosition }) => Math.min(lowest, startPosition), this.latePosition);
   }
 
-  /** As `publication.tryClaim`, at its current position. */
+  /** Like `publication.tryClaim`, at its current position. */
   tryClaim(publication: ExclusivePublication, startPosition: number, length: number, claim: BufferClaim): number {
     const slot = this.#freeSlot(publication);
     const result = publication.tryClaim(length, slot.inLog);

@@ -40,7 +40,7 @@ export const RecordingPos = Object.freeze({
     );
   },
 
-  /** Finds the recording of a publication by its session id. @returns as `findCounterIdByRecording`. */
+  /** Finds the recording of a publication by its session id. @returns the same as `findCounterIdByRecording`. */
   findCounterIdBySession(counters: CountersReader, sessionId: number, archiveId: bigint = ANY_ARCHIVE): number {
     checkArgument('sessionId', sessionId, Expect.int32);
     return findActiveRecording(counters, (key) => key.sessionId === sessionId, archiveId)?.counterId ?? NULL_COUNTER_ID;

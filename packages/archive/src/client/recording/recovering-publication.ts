@@ -169,8 +169,8 @@ export class RecoveringPublication {
    * Publishes a message, without waiting. Acknowledgements arrive only while the event loop runs, so don't retry in a
    * busy loop.
    *
-   * @returns as `Publication.offer`. It is NOT_CONNECTED while the recording is interrupted, and BACK_PRESSURED also
-   * while `maxUnackedBytes` are unacknowledged.
+   * @returns the same as `Publication.offer`. It is NOT_CONNECTED while the recording is interrupted, and
+   * BACK_PRESSURED also while `maxUnackedBytes` are unacknowledged.
    */
   offer(message: MessageBytes | MessageParts): number;
   offer(message: MessageRange, offset: number, length: number): number;
@@ -188,7 +188,7 @@ export class RecoveringPublication {
   }
 
   /**
-   * As `Publication.offerBatch`. `maxUnackedBytes` is checked before the call, so one batch can exceed it.
+   * Same as `Publication.offerBatch`. `maxUnackedBytes` is checked before the call, so one batch can exceed it.
    *
    * @returns the number of messages that were published, or a negative result as from `offer`.
    */
@@ -197,7 +197,7 @@ export class RecoveringPublication {
     return this.#offerError() || this.#retainBatch(this.#publication.offerBatch(messages, from), messages, from);
   }
 
-  /** As `offerBatch`, for messages of the same length that follow each other in one buffer. */
+  /** Like `offerBatch`, for messages of the same length that follow each other in one buffer. */
   offerPacked(buffer: AtomicBuffer, offset: number, messageLength: number, count: number): number {
     checkPacked(buffer, offset, messageLength, count);
     const offerError = this.#offerError();
@@ -222,8 +222,8 @@ export class RecoveringPublication {
   }
 
   /**
-   * As `Publication.tryClaim`. A claim stays valid while the recording is interrupted, and after `close`. Commit or
-   * abort the claim soon, because no later message is recorded or resent until then.
+   * Same as `Publication.tryClaim`. A claim stays valid while the recording is interrupted, and after `close`. Commit
+   * or abort the claim soon, because no later message is recorded or resent until then.
    *
    * @param length in bytes, at most `maxPayloadLength`.
    * @returns the stream position after the message, or a negative result as from `offer`.
@@ -239,7 +239,7 @@ export class RecoveringPublication {
   }
 
   /**
-   * As `Publication.offerAsync`. It also waits while the recording is interrupted.
+   * Same as `Publication.offerAsync`. It also waits while the recording is interrupted.
    *
    * @throws AeronError NOT_RECORDED if the recording can't be continued.
    */
@@ -265,7 +265,7 @@ export class RecoveringPublication {
     }
   }
 
-  /** As `close`, for `using`. */
+  /** Like `close`, for `using`. */
   [Symbol.dispose](): void {
     this.close();
   }
@@ -287,7 +287,7 @@ export class RecoveringPublication {
     );
   }
 
-  /** @internal Waits for a position, however often the recording is interrupted meanwhile. */
+  /** @internal Waits for a position, however often the recording is interrupted in the meantime. */
   async awaitPosition(durability: DurabilityLevel, position: number, options: ArchiveWaitOptions): Promise<number> {
     const deadlineNs = this.#nowNs + (toMilliseconds('timeoutMs', options.timeoutMs) ?? NEVER) * NS_PER_MS;
     const limits = () => ({ signal: options.signal, timeoutMs: Math.max(deadlineNs - this.#nowNs, 0) / NS_PER_MS });

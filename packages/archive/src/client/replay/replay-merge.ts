@@ -143,7 +143,7 @@ export class ReplayMerge {
    * Advances the merge, and delivers up to `fragmentLimit` fragments.
    *
    * @returns the number of fragments delivered.
-   * @throws as `doWork`.
+   * @throws the errors of `doWork`.
    */
   poll(handler: FragmentHandler, fragmentLimit: number): number {
     checkPoll(handler, 'fragmentLimit', fragmentLimit);

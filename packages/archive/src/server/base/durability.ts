@@ -131,7 +131,7 @@ export class Durability {
    * accepts all frames that it finds in an active recording.
    *
    * @returns whether the recording may be extended now. If not, call it again in a later duty cycle.
-   * @throws as `pollRewritten`.
+   * @throws the errors of `pollRewritten`.
    */
   pollExtendable(recording: RecordingDescriptor): boolean {
     const { catalog, sessions, store } = this.#dependencies;

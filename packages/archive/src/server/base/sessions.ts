@@ -71,7 +71,7 @@ export class Sessions {
   doWork(nowNs: number): number {
     this.#hasSyncPermit = true;
     let workCount = 0;
-    // Iterate backwards, since sessions are added and removed meanwhile.
+    // Iterate backwards, since sessions are added and removed in the meantime.
     for (let i = this.#sessions.length - 1; i >= 0; i--) {
       const session = this.#sessions[i] as Session;
       let hasFailed = false;

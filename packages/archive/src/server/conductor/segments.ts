@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Serves the requests that remove segments from recordings, or add segments to them. The positions in the catalog
- * change first, then the files. Each request gets its response when its change of the catalog is on the disk.
+ * change first, then the files. Each request gets its response when its change of the catalog is durable.
  */
 
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';

@@ -84,8 +84,8 @@ export class Deletions {
   }
 
   /**
-   * Starts a deletion. It changes the catalog, responds to the client when that change is on the disk, and then deletes
-   * the files. The client gets a DELETE signal when they are gone. The syncs run in the background.
+   * Starts a deletion. It changes the catalog, responds to the client when that change is durable, and then deletes the
+   * files. The client gets a DELETE signal when they are gone. The syncs run in the background.
    */
   start(request: DeletionClient, plan: DeletionPlan): void {
     const unreserve = plan.isAtEnd ? this.reserve(plan.recordingId) : () => undefined;

@@ -41,7 +41,10 @@ export interface ActiveReplayInfo {
   readonly signalsEndOfStream: boolean;
   /** The maximum size of one read. */
   readonly fileIoMaxLength: number;
-  /** Whether the recording is still starting. The replay waits meanwhile, because there is no position counter yet. */
+  /**
+   * Whether the recording is still starting. The replay waits in the meantime, because there is no position counter
+   * yet.
+   */
   readonly isRecordingStarting: () => boolean;
   /** Returns the limit for reading the recording. It is called when the replay starts. */
   readonly readLimit: () => StartReplayCommand['readLimit'];

@@ -91,7 +91,7 @@ export interface ConsensusModuleControl {
    * Sends a message to a client, which receives it in `onForeignMessage`.
    *
    * @returns false if the client is back pressured, or if this member is not the leader.
-   * @throws as `append`.
+   * @throws the errors of `append`.
    */
   send(clusterSessionId: number, message: Uint8Array): boolean;
   /**

@@ -39,8 +39,8 @@ import type { ConsensusModuleExtension } from './consensus-module-extension.ts';
 /** The options that are code, not data. */
 export interface ConsensusModuleDependencies extends ServerDependencies {
   /**
-   * How the module runs in the calling thread. As `cooperative` (the default), it shares the thread's event loop. As
-   * `owner`, it is faster but blocks the event loop. As `invoked`, it runs only when the application calls
+   * How the module runs in the calling thread. With `cooperative` (the default), it shares the thread's event loop.
+   * With `owner`, it is faster but blocks the event loop. With `invoked`, it runs only when the application calls
    * `module.invoker.invoke()`.
    */
   readonly callingThread?: ThreadSharing | 'invoked';

@@ -197,7 +197,7 @@ export class ServiceLink {
     return true;
   }
 
-  /** As `acceptsQueries`, for `onStandbyQuery`. */
+  /** Like `acceptsQueries`, for `onStandbyQuery`. */
   get acceptsReaders(): boolean {
     return this.#serviceCount > 0 && this.#readerServiceIds.size === this.#serviceCount;
   }

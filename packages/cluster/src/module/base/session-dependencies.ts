@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The dependencies of the parts that serve clients. */
+/** The dependencies of the components that serve clients. */
 
 import type { PeerWarner } from '@aeron/client/internal';
 import type { Authenticator, AuthorisationService } from '@aeron/client/low-level';
@@ -22,13 +22,13 @@ export interface SessionDependencies extends ModuleDependencies {
   readonly authorisationService: AuthorisationService;
 }
 
-/** The dependencies of the parts that read what clients send. */
+/** The dependencies of the components that read what clients send. */
 export interface ClientDependencies extends SessionDependencies {
   readonly warn: PeerWarner;
 }
 
 /**
- * The dependencies of the parts that open and close sessions. For the sessions of its readers, a standby supplies
+ * The dependencies of the components that open and close sessions. For the sessions of its readers, a standby supplies
  * substitutes for view, state and publisher.
  */
 export interface HostDependencies extends Omit<ClientDependencies, 'publisher' | 'state' | 'view'> {

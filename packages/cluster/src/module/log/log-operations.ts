@@ -37,7 +37,9 @@ import type { LogDependencies } from './log-dependencies.ts';
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 /** A replay that has data left sends a heartbeat every 100 ms, so it produces an image within this time. */
 const REPLAY_IMAGE_WAIT_NS = 350_000_000;
-/** How long a finished replay lingers in Java's driver (two ticks of a 1 s timer). It produces no image meanwhile. */
+/**
+ * How long a finished replay lingers in Java's driver (two ticks of a 1 s timer). It produces no image in the meantime.
+ */
 const REPLAY_LINGER_NS = 2_300_000_000;
 /** Wait for a lingering replay only if the follower was receiving a replay within this time. */
 const REPLAY_RECENT_NS = 10_000_000_000;

@@ -118,7 +118,7 @@ export class DivergenceGuard {
     }
   }
 
-  /** Call it every few milliseconds. @throws as `onMessage`. */
+  /** Call it every few milliseconds. @throws the errors of `onMessage`. */
   poll(nowNs: number): void {
     if (this.#termination !== undefined) {
       throw this.#termination;

@@ -283,7 +283,7 @@ export class MemberInbox {
     return losesQuorumWithout(voters, (id) => this.lastContact(id)?.hasStopped === true);
   }
 
-  /** As `isQuorumStopped`, but a voter without any contact so far counts as stopped too. */
+  /** Like `isQuorumStopped`, but a voter without any contact so far counts as stopped too. */
   isQuorumUnreachable(voters: Voters): boolean {
     return losesQuorumWithout(voters, (id) => this.lastContact(id)?.hasStopped ?? true);
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The dependencies shared by the parts that start or repair a member. */
+/** The dependencies shared by the components that start or repair a member. */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
@@ -16,7 +16,7 @@ export const DISK_FULL_REASON = 'the member cannot catch up: disk full';
 
 export type DiskAccess = ModuleDependencies & { readonly archive: ArchiveSession };
 
-/** The parts through which a member talks to the other members. They exist for the member's whole lifetime. */
+/** The components through which a member talks to the other members. They exist for the member's whole lifetime. */
 export interface Peers {
   readonly inbox: MemberInbox;
   readonly links: MemberLinks;

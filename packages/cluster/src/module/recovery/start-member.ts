@@ -428,7 +428,7 @@ function* invalidateLostSnapshots(
   }
 }
 
-/** Removes the stored terms whose log was not on the disk yet when the machine lost power. */
+/** Removes the stored terms whose log was not durable yet when the machine lost power. */
 function* removeLostTerms(
   { memberFiles, recordingLog }: ModuleDependencies,
   { terms, appendPosition }: RecoveredState,

@@ -76,7 +76,7 @@ export class StartupFileRepair {
    * attempt is not enough, because that member's retention may just have deleted the snapshots with their files.
    *
    * @returns whether the member may use the snapshots.
-   * @throws as `copy`.
+   * @throws the errors of `copy`.
    */
   *complete(wantedLists: FileLists, firstId?: number): Task<boolean> {
     const { config, onError, platform } = this.#disk;

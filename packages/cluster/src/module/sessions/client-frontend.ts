@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Builds the parts that serve clients, and opens and closes them together: ingress, authentication, open sessions. */
+/**
+ * Builds the components that serve clients, and opens and closes them together: ingress, authentication, open sessions.
+ */
 
 import { peerWarner } from '@aeron/client/internal';
 import { PeerQuotas } from '@aeron/codecs/internal';

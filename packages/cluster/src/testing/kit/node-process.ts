@@ -79,7 +79,7 @@ export class NodeProcess {
   readonly #platform: SimulatedPlatform;
   readonly #parts: Component[] = [];
   readonly #counters = new Map<ClusterCounterName, { counter: AtomicCounter; isCurrent: () => boolean }>();
-  /** The number of busy duty cycles per part. Driver cycles count only if clients can observe their work. */
+  /** The number of busy duty cycles per component. Driver cycles count only if clients can observe their work. */
   readonly #busyCounts = { driver: 0, archive: 0, module: 0, service: 0 };
   #notificationCount = 0;
   #traffic: DriverTraffic | undefined;
@@ -124,7 +124,7 @@ export class NodeProcess {
     this.#platform.crash();
   }
 
-  /** Closes the parts gracefully. */
+  /** Closes the components gracefully. */
   async stop(): Promise<void> {
     if (!this.#isEnding && this.isAlive) {
       this.#isEnding = true;
@@ -289,13 +289,13 @@ export class NodeProcess {
       const resume = this.#platform.block();
       void this.#timeline.when(isOver).then(() => {
         this.#isBlocked = false;
-        this.#notificationCount++; // wakes all parts
+        this.#notificationCount++; // wakes all components
         resume();
       });
     }
   }
 
-  /** Stops all parts when one part exits, as a real node does. */
+  /** Stops all components when one component exits, as a real node does. */
   #end(failure: Error | undefined): void {
     if (!this.#isEnding && this.isAlive) {
       this.#plan.onEnd(failure);

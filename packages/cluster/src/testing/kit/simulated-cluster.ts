@@ -189,7 +189,10 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     return planMembers(this.#nodes.map(({ host }) => host.name));
   }
 
-  /** Virtual time since the start, in ms. It is not the `nowMs` of handlers, which is the leader's time since 1970. */
+  /**
+   * Virtual time since the start, in ms. It is not the `nowMs` of handlers, which is the leader's time since the Unix
+   * epoch.
+   */
   get nowMs(): number {
     return this.#timeline.nowMs;
   }
@@ -231,7 +234,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    * Advances virtual time by this much, and calls `check` after each step. Use it to show that something does not
    * happen for a while.
    *
-   * @throws what `check` throws.
+   * @throws any error from `check`.
    */
   throughout(durationMs: Duration, check: () => void): Promise<void> {
     return rejectOnThrow(() => {
@@ -255,7 +258,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * As `until`, for a condition that has to query the cluster. It is tested every 100 ms. @throws AeronError TIMEOUT.
+   * Like `until`, for a condition that has to query the cluster. It is tested every 100 ms. @throws AeronError TIMEOUT.
    */
   async poll(condition: () => Promise<boolean>, limitMs: Duration = DEFAULT_WAIT_MS): Promise<void> {
     checkArgument('condition', condition, Expect.function);
@@ -296,7 +299,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   /**
    * Connects a real client. All clients share one more machine, and need not be closed.
    *
-   * @throws as `ClusterClient.connect`.
+   * @throws the errors of `ClusterClient.connect`.
    */
   async connect(options: ClusterConnectOptions = {}): Promise<ClusterClient> {
     checkArgument('options', options, Expect.record);
@@ -468,7 +471,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.world.network.setDefaultLink({ lossRate: 0, duplicateRate: 0, reorderRate: 0 });
   }
 
-  /** Ends all faults, starts the members that are down, and waits as `settle` does. @throws as `settle`. */
+  /** Ends all faults, starts the members that are down, and waits as `settle` does. @throws the errors of `settle`. */
   recover(): Promise<void> {
     this.heal();
     for (const node of this.nodes) {
@@ -493,7 +496,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   /**
    * Starts one of the faults of `runFaults`. `recover` ends it.
    *
-   * @throws as `until`, because some faults wait.
+   * @throws the errors of `until`, because some faults wait.
    */
   async inject(fault: FaultName, victim: SimulatedNode): Promise<void> {
     checkArgument('fault', fault, FAULT_NAME);

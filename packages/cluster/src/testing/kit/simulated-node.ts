@@ -42,7 +42,7 @@ export interface NodeSetup {
 export class SimulatedNode<Service extends ClusteredService = ClusteredService> {
   /** The index in `nodes`. For an initial member it is also the member id. */
   readonly id: number;
-  /** Errors and warnings of all parts, from all starts. */
+  /** Errors and warnings of all components, from all starts. */
   readonly errors: Error[] = [];
   /** The settings. Changes apply from the next start on. */
   readonly properties: Record<string, string>;
@@ -263,7 +263,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     this.host.disk.volumeOf(DATA_DIRECTORY).capacity = this.#diskCapacity;
   }
 
-  /** Stalls one part until `resume`; by default all, as a long garbage collection does. */
+  /** Stalls one component until `resume`; by default all, as a long garbage collection does. */
   pause(part?: 'driver' | 'archive' | 'module' | 'service'): void {
     checkArgument('part', part, Expect.optional(Expect.oneOf('driver', 'archive', 'module', 'service')));
     this.#note(`is paused: part=${part ?? 'all'}`);

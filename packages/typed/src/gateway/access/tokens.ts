@@ -46,7 +46,7 @@ const AUDIENCE_CLAIMS = ['aud', 'client_id', 'azp'];
 export interface VerifiedToken {
   readonly token: string;
   readonly caller: string;
-  /** In ms since 1970. */
+  /** In ms since the Unix epoch. */
   readonly expiresMs: number;
   readonly id?: string | undefined;
   /** The public key in the peers file whose holder signed the token. Undefined for a token of the identity provider. */

@@ -148,7 +148,7 @@ export class TopicReader {
   /**
    * Finds the cursor at which a reading loop starts. It throws an error rather than skip a message silently.
    *
-   * @throws Rejection MESSAGES_DELETED, INCARNATION_CHANGED or INVALID_INPUT, and what `requireBatchAt` throws.
+   * @throws Rejection MESSAGES_DELETED, INCARNATION_CHANGED or INVALID_INPUT, and any error from `requireBatchAt`.
    */
   locate(from: Start, consumer: string | null = null): KnownCursor {
     const { topic } = this;
