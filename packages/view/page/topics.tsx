@@ -24,7 +24,7 @@ const STATE_COLORS: Readonly<Record<ConsumerStatus['state'], string>> = {
   working: 'accent',
   'up to date': 'good',
 };
-/** The maximum number of lines in one plot, which is the number of colours that a plot has. */
+/** The maximum number of lines in one plot, which is the number of available colours. */
 const LINES_MAX = 5;
 
 export function Topics({ model }: { model: ViewModel }) {

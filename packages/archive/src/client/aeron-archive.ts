@@ -346,9 +346,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     return await this.#run(openReplay(this.#session, target), options?.signal);
   }
 
-  /**
-   * Closes the session. Also closes the Aeron client, unless the application supplied it. Idempotent. It never rejects.
-   */
+  /** Closes the session, and the Aeron client unless the application supplied it. Idempotent. Never rejects. */
   async close(): Promise<void> {
     this.#runner.stop();
     this.#session.close();

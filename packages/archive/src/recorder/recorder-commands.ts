@@ -44,9 +44,7 @@ export interface StartRecordingCommand extends SyncedRecording, SyncPolicy {
   readonly recordingPosition: CounterReference;
 }
 
-/**
- * Stops at the position that has been written. The recorder replies `recordingStopped`. No-op for an unknown recording.
- */
+/** Stops at the written position. The recorder replies `recordingStopped`. No-op for an unknown recording. */
 export interface StopRecordingCommand {
   readonly type: 'stopRecording';
   readonly recordingId: number;

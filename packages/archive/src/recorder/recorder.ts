@@ -401,7 +401,7 @@ export class Recorder implements Agent {
 
   /**
    * Warns immediately if a write failed for lack of space. Postpones the next check, so that the check can't clear the
-   * warning at once.
+   * warning immediately.
    */
   #warnIfFull(failure: ArchiveFailure | undefined): void {
     if (failure?.code === 'STORAGE_SPACE') {

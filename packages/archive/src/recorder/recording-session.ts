@@ -71,7 +71,7 @@ export class RecordingSession {
   readonly awaitsSync: boolean;
   /** Whether the stream has ended or the image is gone. */
   isEnded = false;
-  /** Whether the image is unavailable, so that the recording ends with the last frame that its log has. */
+  /** Whether the image is unavailable, so that the recording ends with the last frame in its log. */
   isDraining = false;
   /** Whether more frames may be available after the last `doWork`. */
   hasMore = false;

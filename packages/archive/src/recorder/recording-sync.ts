@@ -54,9 +54,7 @@ export class RecordingSync {
   recording: SyncedRecording;
   /** Whether nothing more will be written. */
   isStopped = true;
-  /**
-   * The open segment of the recording session, while there is one. A sync uses it instead of opening the file again.
-   */
+  /** The recording session's open segment, if any. A sync uses this handle instead of reopening the file. */
   segment: OpenSegment | undefined;
   /** Where the trailing fragments of an incomplete message begin. No client waits for their sync. */
   partialMessagePosition = Number.POSITIVE_INFINITY;
@@ -190,9 +188,7 @@ export class RecordingSync {
     this.durablePosition = this.checkpointPosition = this.#syncedPosition = this.writtenPosition;
   }
 
-  /**
-   * Resets the sync marker to the durable position, so that the truncation after a failure is not seen as corruption.
-   */
+  /** Resets the sync marker to the durable position, so that truncating after a failure is not seen as corruption. */
   resetSyncMarker(): void {
     try {
       if (this.#markerPosition > this.durablePosition) {

@@ -58,10 +58,7 @@ export class ReplaySession {
   readonly #store: SegmentStore;
   readonly #deadlineNs: number;
   #verifier: FrameVerifier | undefined;
-  /**
-   * The position of the last individually verified frame, which is not verified again while the replay waits to send
-   * it.
-   */
+  /** The position of the last individually verified frame, to avoid verifying it again while the replay waits. */
   #verifiedPosition = -1;
   #limitCounter: GuardedCounter | undefined;
   /** The recording may be read up to here. */

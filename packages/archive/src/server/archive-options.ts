@@ -33,9 +33,7 @@ import { archiveThreadModule } from './archive-setup.ts';
 
 /** The options whose values are objects or functions. */
 export interface ArchiveDependencies extends ServerDependencies {
-  /**
-   * Called for errors that were not reported to a client, and for warnings. They are also recorded in the error log.
-   */
+  /** Called for errors not reported to a client, and for warnings. Both are also recorded in the error log. */
   readonly errorHandler?: ErrorHandler;
   /**
    * Runs the archive in the calling thread instead of a new one. With `cooperative` it never blocks the event loop;
@@ -58,10 +56,7 @@ export interface ArchiveDependencies extends ServerDependencies {
    * INVOKER mode, or SHARED mode with `callingThread`. Protected recordings keep their frame checksums.
    */
   readonly checksum?: Checksum;
-  /**
-   * The invoker of a media driver that runs in the same thread. Both the driver and the archive must be in INVOKER
-   * mode.
-   */
+  /** The invoker of a media driver in the same thread. Both the driver and the archive must be in INVOKER mode. */
   readonly driverAgentInvoker?: ClientDependencies['driverAgentInvoker'];
   /** Access to the operating system; by default through Node. Needs `callingThread` or INVOKER mode. */
   readonly platform?: Platform;

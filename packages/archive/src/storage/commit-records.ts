@@ -105,7 +105,7 @@ export class CommitRecords {
     return syncs.every(({ state }) => state === 'done');
   }
 
-  /** Rewrites the current record if the commit file lacks it. @returns true only if an earlier write was lost. */
+  /** Rewrites the current record if the commit file is missing it. @returns true only if an earlier write was lost. */
   restoreFile(recordingId: number): boolean {
     const record = this.get(recordingId);
     const storedRecord = record && readCommitFile(this.#files, this.#directory, recordingId).record;

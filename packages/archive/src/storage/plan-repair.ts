@@ -64,9 +64,7 @@ interface RecordingEndState {
 }
 
 export interface UnprotectedPlan extends RecordingEndState {
-  /**
-   * The data from here to the stop position is written again and synced, because a killed archive has not synced it.
-   */
+  /** The data from here to the stop position is rewritten and synced, because a killed archive did not sync it. */
   readonly rewritePosition: number | undefined;
   /** Whether the catalog may record, after the repair, that the whole recording is durable. */
   readonly isDurable: boolean;

@@ -61,9 +61,7 @@ export class SegmentStore {
     );
   }
 
-  /**
-   * Deletes all segments that a truncation at `position` emptied, even beyond a missing one. Detached segments stay.
-   */
+  /** Deletes all segments emptied by a truncation at `position`, even after a missing one. Detached segments stay. */
   removeTruncated(recording: RecordingGeometry, position: number): void {
     const { recordingId, startPosition } = recording;
     const from = position === startPosition ? segmentBasePosition(recording, position) : position;

@@ -122,7 +122,7 @@ function advance(frame: FrameCursor): boolean {
 }
 
 /**
- * Tries to repair a frame by flipping each bit in turn until the checksum matches. Other corruption is mistaken for a
+ * Tries to repair a frame by flipping one bit at a time until the checksum matches. Other corruption is mistaken for a
  * single bit flip in at most 1 of 100,000 frames of the usual MTU.
  */
 function correctOneBit(

@@ -169,10 +169,7 @@ export class AeronError extends Error {
   override readonly name: string = 'AeronError';
   readonly code: AeronErrorCode;
   readonly category: ErrorCategory;
-  /**
-   * The values that the message names, such as `path` or `sessionId`. If `cause` is an AeronError, its fields are
-   * included.
-   */
+  /** The values in the message, such as `path` or `sessionId`. Includes the fields of an AeronError in `cause`. */
   readonly fields: LogFields;
 
   /** @param options if it has no `category`, the default category of `code` is used. */

@@ -120,7 +120,7 @@ const argumentKinds = () =>
 /** The kinds of argument, and the functions that create further kinds. */
 export const Expect = /* @__PURE__ */ argumentKinds();
 
-/** The options of each call that waits. */
+/** The options of each asynchronous call: a timeout and an abort signal. */
 export const WAIT_OPTIONS = /* @__PURE__ */ (() => ({ signal: Expect.signal, timeoutMs: Expect.timeout }) as const)();
 
 /** @throws AeronError INVALID_ARGUMENT unless `value` is of this kind. */

@@ -18,7 +18,7 @@ export interface LogDetails {
   /** When it happened, in ms since the Unix epoch. A message from another thread reaches the logger later. */
   readonly timeMs: number;
   readonly code: LogCode;
-  /** Such as `driver`, `archive`, `consensus`, `service` or `gateway`. */
+  /** The source of the message, such as `driver`, `archive`, `consensus`, `service` or `gateway`. */
   readonly component: string;
   /** The cluster member that logged the message, once it knows its id. */
   readonly memberId?: number | undefined;

@@ -69,7 +69,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   RETENTION_DELAYED: 'Retention cannot yet delete data that exceeds the retention limits.',
   ENDPOINT_UNAVAILABLE: 'A server failed to open a configured endpoint.',
 
-  // A member that waits for others.
+  // A member is waiting for other members.
   ADDRESS_MISCONFIGURED:
     'At startup, a member or backup found a misconfigured address, such as its own host name resolving to loopback. The `doctor` command runs the same checks before startup.',
   WAITING_FOR_MEMBERS:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The table of calls that wait for a response, for requesters and for the clients of archive and cluster. Each call
- * completes exactly once: the table's owner takes or fails the call, its deadline passes, or its abort signal fires.
+ * The table of in-flight calls, for requesters and for the clients of archive and cluster. Each call completes exactly
+ * once: the table's owner takes or fails the call, its deadline passes, or its abort signal fires.
  */
 
 import { DeadlineTimer } from './deadline-timer.ts';

@@ -400,9 +400,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   }
 }
 
-/**
- * Converts a small bigint key to a number. An SBE int64 field turns `5` into `5n`, which a `Map` treats as different.
- */
+/** Converts a small bigint key to a number. An SBE int64 field decodes `5` as `5n`, a different `Map` key. */
 function normalizeKey<Key>(key: Key): Key | number {
   return typeof key === 'bigint' && Number.isSafeInteger(Number(key)) ? Number(key) : key;
 }
@@ -413,11 +411,7 @@ function normalizeKey<Key>(key: Key): Key | number {
 /** Identifies the request that a message responds to. `1` and `1n` are the same key, and `'1'` is another. */
 export type RequestKey = number | bigint | string;
 
-/**
- * A request that waits for its response. This is a class and not an object literal, because V8 allocates a literal's
- * objects in the old generation once many of them have survived. In the old generation, a completed request would keep
- * its message, its promise and its response alive until the next full collection.
- */
+/** A request whose response is pending. */
 class QueuedRequest implements PendingCall {
   readonly key: unknown;
   /** The number of this request among all requests of the client, in the order of the calls. */

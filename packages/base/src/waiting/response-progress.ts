@@ -18,9 +18,7 @@ interface Period {
 }
 
 export class ResponseProgress {
-  /**
-   * The periods in which responses arrived, oldest first. Each period has a higher `sequence` than the one before it.
-   */
+  /** The periods in which responses arrived, oldest first. Their `sequence` values are strictly increasing. */
   readonly #periods: Period[] = [];
 
   /**

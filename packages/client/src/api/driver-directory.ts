@@ -175,10 +175,7 @@ export class DriverDirectory {
     return saveErrorText(this.#platform, this.path, text);
   }
 
-  /**
-   * Deletes the directory and its content. A missing directory is ignored. Never call this while a driver is running in
-   * it.
-   */
+  /** Deletes the directory and its content, if it exists. Never call this while a driver uses the directory. */
   delete(): void {
     this.#platform.files.deleteTree(this.path);
   }

@@ -129,10 +129,7 @@ export class Responder {
     return this.#subscription.isClosed;
   }
 
-  /**
-   * Stops receiving requests and closes all response streams. Requests that are being handled get no response.
-   * Idempotent.
-   */
+  /** Stops receiving requests and closes all response streams. In-flight requests get no response. Idempotent. */
   close(): void {
     this.#closeController.abort(new AeronError('CLOSED', 'the responder was closed'));
     this.#subscription.close();

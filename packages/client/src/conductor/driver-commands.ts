@@ -25,10 +25,7 @@ import type { ClientCommandName, CommandFields, DriverProxy } from './driver-pro
 /** Retry delay after a temporary rejection. */
 const RETRY_DELAY_MS = 20;
 
-/**
- * The result types of the commands that add or look up something. The result of any other command is its correlation
- * id.
- */
+/** The result types of the add and lookup commands. The result of any other command is its correlation id. */
 interface CommandResults {
   ADD_PUBLICATION: ConcurrentPublication;
   ADD_EXCLUSIVE_PUBLICATION: ExclusivePublication;

@@ -59,9 +59,7 @@ export class ExclusivePublication extends Publication {
     return this.closed ? CLOSED : this.positionLimit - exclusivePosition(this.log);
   }
 
-  /**
-   * Bytes that a message of `maxMessageLength` occupies in the log with its headers. Upper limit for `appendPadding`.
-   */
+  /** Bytes that a message of `maxMessageLength` occupies in the log, with headers. Maximum for `appendPadding`. */
   get maxFramedLength(): number {
     return this.log.maxFramedLength;
   }

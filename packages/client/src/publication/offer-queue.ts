@@ -136,9 +136,7 @@ export class OfferQueue {
     this.#waiter.runNow();
   }
 
-  /**
-   * Retries the pending offers, and waits on a different wake source from now on, such as that of a new Aeron client.
-   */
+  /** Retries the pending offers, and switches to a different wake source, such as a new Aeron client's. */
   moveTo(window: WakeSource): void {
     this.#waiter.cancel();
     this.#waiter.source = window;

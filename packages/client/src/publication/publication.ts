@@ -139,9 +139,7 @@ export abstract class Publication {
   readonly maxMessageLength: number;
   /** Maximum length of a message that fits in one frame, in bytes. Upper limit for `tryClaim`. */
   readonly maxPayloadLength: number;
-  /**
-   * Registration id of the publication that created the log. Publications of one client to the same stream share a log.
-   */
+  /** Registration id of the publication that created the log. A client's publications to one stream share a log. */
   readonly originalRegistrationId: number;
   readonly registrationId: number;
   /** Id of the counter with the status of the channel endpoint. */

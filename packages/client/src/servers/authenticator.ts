@@ -64,10 +64,7 @@ export const ALLOW_ALL_AUTHENTICATOR: Authenticator = Object.freeze({
   onChallengedSession: (session: SessionProxy) => void session.authenticate(NO_PRINCIPAL),
 });
 
-/**
- * Supplies the credentials with which a client proves its identity. Only the server's authenticator interprets the
- * bytes.
- */
+/** Supplies the credentials that prove a client's identity. Only the server's authenticator interprets them. */
 export interface CredentialsSupplier {
   /** Credentials for the connect request. */
   encodedCredentials(): Uint8Array;

@@ -294,9 +294,7 @@ export function corruptFrameError(image: ImageErrorInfo, termOffset: number, fra
   );
 }
 
-/**
- * Creates the error for a subscriber position that is negative, too large for the stream, or not aligned to a frame.
- */
+/** Creates the error for a subscriber position that is negative, too large for the stream, or not frame-aligned. */
 export function corruptPositionError(image: ImageErrorInfo, position: number): AeronError {
   return new AeronError(
     'LOG_BUFFER_CORRUPT',

@@ -29,7 +29,7 @@ export class MessageBatchScanner {
 
   /**
    * @param prefixLength the number of leading bytes that must be equal; a multiple of 8.
-   * @param maxLength a longer message ends the batch.
+   * @param maxLength a larger message ends the batch.
    * @cold
    */
   constructor(prefixLength: number, maxLength: number) {

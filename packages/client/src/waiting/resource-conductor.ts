@@ -7,7 +7,7 @@
 import type { Clock, Duration, Scheduler } from '@aeron/core/internal';
 import type { WaitSchedule } from './wait-schedule.ts';
 
-/** Options of a call that waits. */
+/** Options of a call that waits asynchronously. */
 export interface WaitOptions {
   /** Cancels the wait. The promise rejects with the signal's reason. */
   readonly signal?: AbortSignal;

@@ -283,10 +283,7 @@ export class WakeSource {
   agentJob: Job | undefined = undefined;
   /** Changes with each `notify`. A waiter may sleep only if it has polled since the last change. */
   version = 0;
-  /**
-   * Whether the source has a producer that sends no wake-ups. The flag is updated at each attempt to arm the wait
-   * queues.
-   */
+  /** Whether the source has a producer that sends no wake-ups. Updated at each attempt to arm the wait queues. */
   hasUnsignalledProducer = false;
   readonly #sleepingWaiters: SleepingWaiter[] = [];
   /** The job that owns this source's wait queues. Undefined while it has none. */
@@ -317,7 +314,7 @@ export class WakeSource {
   /**
    * Makes the wait queues of this source wake `job`, which belongs to the agent that runs the client. The job that is
    * set for `WaitSchedule.anyEventSource` is woken by the driver's events, and by the wait queues of all sources that
-   * have no job of their own.
+   * have no dedicated job.
    */
   registerJob(job: Job | undefined): void {
     this.agentJob = job;
@@ -361,10 +358,7 @@ export class WakeSource {
     }
   }
 
-  /**
-   * Wakes the sleeping waiters and the agent's job. Call it after a change that no wait queue signals, such as a new
-   * image.
-   */
+  /** Wakes the sleeping waiters and the agent's job, after a change that no wait queue signals, like a new image. */
   notify(): void {
     this.agentJob?.wake();
     this.#wakeSleeping();

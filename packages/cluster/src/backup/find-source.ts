@@ -151,9 +151,7 @@ export interface BackupQuery {
   /** The channel to the member's consensus endpoint. */
   readonly channel: string;
   readonly streamId: number;
-  /**
-   * The subscription on which the response arrives. The query polls this subscription, and drops all other messages.
-   */
+  /** The subscription on which the response arrives. The query polls it, and drops all other messages. */
   readonly subscription: Subscription;
   /** The channel on which the member reaches `subscription`. */
   readonly responseChannel: string;

@@ -8,9 +8,7 @@ import type { MemberReport, MemberRequest } from '../protocol/member-request.ts'
 import type { AeronCluster } from './aeron-cluster.ts';
 import type { ClusterAdminResponse } from './egress-stream.ts';
 
-/**
- * The default timeout is long, because a membership change takes one or two elections and may wait for another change.
- */
+/** The default timeout is long: a membership change takes one or two elections, and may wait for another change. */
 const MEMBERS_TIMEOUT_MS = 30_000;
 const RETRY_INTERVAL_NS = 100_000_000;
 

@@ -100,9 +100,7 @@ export class AsyncConnect {
   readonly #task: Task<OpenedSession, ConnectStep>;
   #step: ConnectStep = 'ADD_EGRESS_SUBSCRIPTION';
   #deadlineNs = 0;
-  /**
-   * The steps reached so far. Each restarts the timeout only once, so that the connect attempt can't last indefinitely.
-   */
+  /** The steps reached so far. Each restarts the timeout only once, so that a connect attempt can't last forever. */
   readonly #milestones = new Set<string>();
   /** The time at which the client stops waiting for the current member's response. */
   #overdueNs = Number.POSITIVE_INFINITY;

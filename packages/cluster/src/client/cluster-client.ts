@@ -112,10 +112,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return this.#poller.session;
   }
 
-  /**
-   * The id that the cluster got when it was bootstrapped or last restored. It is undefined for a cluster with Java
-   * members.
-   */
+  /** The id that the cluster got when it was bootstrapped or last restored. Undefined if it has Java members. */
   get incarnationId(): string | undefined {
     return this.#poller.link.metadata.incarnationId;
   }

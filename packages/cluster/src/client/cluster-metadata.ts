@@ -18,14 +18,9 @@ const INCARNATION_SWITCH_DELAY_NS = 20e9;
 const INGRESS_PORT_OFFSET = 2;
 
 export class ClusterMetadata {
-  /**
-   * The incarnation id of the last session. It is undefined before the first session, and for a cluster with Java
-   * members.
-   */
+  /** The last session's incarnation id. Undefined before the first session, and for a cluster with Java members. */
   incarnationId: string | undefined;
-  /**
-   * The maximum length of a message in the log, including its session header. It is the same for the whole incarnation.
-   */
+  /** The maximum length of a message in the log, including its session header. Constant within an incarnation. */
   maxMessageLength: number | undefined;
   readonly #config: ClusterClientConfig;
   /** The ingress endpoints that the cluster last reported. */
@@ -79,10 +74,7 @@ export class ClusterMetadata {
     return exact?.[0] ?? (members[0] === undefined ? announced : withPort(source, portOf(members[0][0])));
   }
 
-  /**
-   * The incarnation that the next session must have. It is undefined once the client has given up on its own
-   * incarnation.
-   */
+  /** The incarnation that the next session must have. Undefined once the client has given up on its incarnation. */
   get requiredIncarnationId(): string | undefined {
     const endpoints = [...(this.config.channels.endpoints?.values() ?? [undefined])];
     const isGone =

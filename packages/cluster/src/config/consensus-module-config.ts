@@ -115,7 +115,7 @@ export function resolveConsensusModuleConfig(
   const userSettings = resolveSettings(consensusModuleSettings, sources, RULES);
   const aeronDirectoryName = files.canonical(userSettings.aeronDirectoryName ?? defaultAeronDirectory(host));
   const properties = { ...sources.properties };
-  // Scale the term length to the memory limit too, because an election may fill several log buffers at once.
+  // Scale the term length to the memory limit too, because an election may fill several log buffers concurrently.
   const termLength = scaledTermLength(allowedSpace(files, aeronDirectoryName));
   if (termLength !== undefined) {
     properties['aeron.cluster.log.channel'] ??= `aeron:udp?term-length=${termLength}`;

@@ -66,10 +66,7 @@ export function compareWithLeader(
   return { type: 'missingEntries', stopPosition: nextTermBaseLogPosition };
 }
 
-/**
- * Whether the logs start at different points. That is no conflict: a member that installed a snapshot lacks earlier
- * terms.
- */
+/** Whether the logs start at different positions. No conflict: installing a snapshot drops the earlier terms. */
 function haveDifferentStarts(
   terms: ReadonlyLogTerms,
   { logLeadershipTermId, nextTermBaseLogPosition }: NewLeadershipTerm,

@@ -7,7 +7,7 @@
  * longer match those guarantees.
  *
  * The adapter only starts an effect marked "log operation" (see inputs.ts), and reports its completion as an input. Log
- * operations have no built-in timeout: the rules track the timeout, and cancel an operation with `closeLog`.
+ * operations have no built-in timeout: the consensus rules track the timeout, and cancel an operation with `closeLog`.
  */
 import type { MessageText } from '@aeron/core/internal';
 import type { Configuration } from './configuration.ts';

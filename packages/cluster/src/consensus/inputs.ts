@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * All external inputs of the consensus rules. The adapter passes one input at a time to `ConsensusRules.step` and then
- * executes the effects. The rules keep no reference to an input, so the adapter may reuse the object.
+ * executes the effects. The consensus rules keep no reference to an input, so the adapter may reuse the object.
  *
  * All positions are positions in the log, in bytes. "Log operation" means one of the long-running effects `closeLog`,
  * `openLogPublication`, `replicateLog`, `replayLog`, `joinLogAsLeader`, `joinLogAsFollower` and `appendTermEvent`. At
@@ -96,9 +96,7 @@ export interface LogJoined {
   readonly type: 'logJoined';
 }
 
-/**
- * `joinLogAsFollower` found that the live log starts after the end of the local log, and closed its subscription again.
- */
+/** `joinLogAsFollower` found that the live log starts after the local log's end, and closed its subscription. */
 export interface LiveLogMissed {
   readonly type: 'liveLogMissed';
 }
@@ -221,5 +219,5 @@ export type LocalInput =
   | SnapshotEnded
   | Control;
 
-/** Any input of the rules. The adapter forwards messages only from members with the same configuration. */
+/** Any input of the consensus rules. The adapter forwards messages only from members with the same configuration. */
 export type Input = LocalInput | MemberMessage;

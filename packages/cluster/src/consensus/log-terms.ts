@@ -27,9 +27,7 @@ export function withoutEmptyTerms(terms: readonly (LogTerm & { readonly timestam
     .map(({ leadershipTermId, termBaseLogPosition }) => ({ leadershipTermId, termBaseLogPosition }));
 }
 
-/**
- * Returns the timestamp for a new term. It differs from the last term's, which would otherwise look like a placeholder.
- */
+/** Returns a new term's timestamp. It differs from the last term's, which would else look like a placeholder. */
 export function termTimestamp(time: number, lastTimestamp: number | undefined): number {
   // Scale the increment, because adding 1 does not change a nanosecond time above 2^53.
   return time === lastTimestamp ? time + Math.max(1, Math.ceil(time * Number.EPSILON)) : time;

@@ -43,7 +43,10 @@ export interface RecoveredState {
   readonly commitPosition: number;
   /** The position up to which the member knew its log to be committed before it stopped. */
   readonly quorumPosition?: number;
-  /** The member lost its disk and has not completed an election since, so it may lack entries that it acknowledged. */
+  /**
+   * The member lost its disk and has not completed an election since, so it may be missing entries that it
+   * acknowledged.
+   */
   readonly isRejoining?: boolean;
   /** Whether startup already waited for unreachable members, so that the first canvass need not wait again. */
   readonly hasAwaitedMembers?: boolean;

@@ -24,9 +24,7 @@ export const APPEND_POSITION_CLIENT_CONTACT = 16;
 /** The bit offset of the two-bit disk level in the flags of an AppendPosition. */
 export const APPEND_POSITION_DISK_SHIFT = 5;
 
-/**
- * Reports the end of the sender's log. A member sends it while there is no leader, or while it looks for the leader.
- */
+/** Reports the end of the sender's log. A member sends it while there is no leader, or it is seeking the leader. */
 export interface CanvassPosition {
   readonly type: 'CanvassPosition';
   readonly logLeadershipTermId: number;

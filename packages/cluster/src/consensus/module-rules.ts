@@ -162,9 +162,7 @@ function terminate(member: Member, reason: string): void {
   member.effects.push({ type: 'terminateServices', logPosition: module.terminationPosition });
 }
 
-/**
- * Sends the termination position to followers that have not acknowledged it. They would otherwise start an election.
- */
+/** Sends the termination position to followers that have not acknowledged it, so that they start no election. */
 export function announceTermination(member: Member): void {
   const { leadershipTermId, module } = member;
   for (const { memberId, hasTerminated } of member.asLeader.followers) {

@@ -21,7 +21,7 @@ export interface RecoveryEntry {
   readonly isValid: boolean;
 }
 
-/** The range of the log that the archive has. */
+/** The range of the log that is stored in the archive. */
 export interface LogExtent {
   readonly startPosition: number;
   readonly stopPosition: number;
@@ -77,9 +77,7 @@ export interface DiskInfo {
   readonly log: LogExtent | undefined;
   /** The log recording's identity, as `stored` in the member record and `found` in the archive, if both are known. */
   readonly logOrigins?: { readonly stored: string; readonly found: string } | undefined;
-  /**
-   * The newest intact starting point; undefined if there is none. The fields below describe the log after that point.
-   */
+  /** The newest intact starting point, if any. The fields below describe the log after that starting point. */
   readonly base: RecoveryBase | undefined;
   /** The starting points that are newer than `base`, each with the reason why it is unusable. */
   readonly unusable: readonly { readonly logPosition: number; readonly reason: string }[];

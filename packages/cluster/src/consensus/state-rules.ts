@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The form of the rules: a handler for each state and input. An input without a handler is ignored in that state. */
+/**
+ * The structure of the consensus rules: a handler for each state and input. An input without a handler is ignored in
+ * that state.
+ */
 import type { Input } from './inputs.ts';
 import type { Member } from './member.ts';
 

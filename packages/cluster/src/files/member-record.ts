@@ -54,7 +54,9 @@ export interface MemberRecord extends StartRecord {
   readonly lostSnapshotPosition?: number | undefined;
   /** The reason why the next start installs the snapshots of another member. */
   readonly repairCause?: RepairCause | undefined;
-  /** Whether the log may lack entries that the member acknowledged. Cleared when the member completes an election. */
+  /**
+   * Whether the log may be missing entries that the member acknowledged. Cleared when the member completes an election.
+   */
   readonly isRejoining: boolean;
   /**
    * Snapshots that the member started to copy, and that recording.log may not list yet. See

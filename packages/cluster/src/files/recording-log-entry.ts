@@ -23,9 +23,7 @@ export interface RecordingLogEntry {
   readonly leadershipTermId: number;
   /** The position at which the term begins. */
   readonly termBaseLogPosition: number;
-  /**
-   * The position at which the term ends, or -1 while it is open. For a snapshot, the position at which it was taken.
-   */
+  /** The term's end position, or -1 while the term is open. For a snapshot, the position at which it was taken. */
   readonly logPosition: number;
   /** Cluster time. */
   readonly timestamp: number;

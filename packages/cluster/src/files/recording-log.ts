@@ -227,9 +227,7 @@ export class RecordingLog {
     }
   }
 
-  /**
-   * Marks entries as removed. Every aligned slot of a long entry is marked, because readers skip one slot at a time.
-   */
+  /** Marks entries as removed. Every aligned slot of a large entry is marked, as readers skip one slot at a time. */
   #remove(isRemoved: (entry: RecordingLogEntry) => boolean): void {
     for (const { offset, entry } of this.#storedEntries.filter((stored) => isRemoved(stored.entry))) {
       for (let part = 0; part < entryLength(entry); part += ENTRY_ALIGNMENT) {

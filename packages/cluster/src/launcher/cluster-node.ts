@@ -364,7 +364,7 @@ class NodeLauncher implements Reloadable {
 }
 
 // Runs the parts of a node in one thread, as stages of one schedule. So a message goes from the socket to the log, to
-// the disk and into a report without a context switch, and a component without work is not run.
+// disk and into a position report without a context switch, and a component without work is not run.
 
 const STAGES = { driver: 0, archive: 1, module: 2 };
 /**

@@ -45,7 +45,7 @@ const REJECTION_ADVICE =
 /** If more time than this passes between two duty cycles, the member counts as stalled. */
 const MAX_CYCLE_NS = 250_000_000;
 
-/** Passes inputs to the rules one at a time, with a clock that excludes the stalls of this member. */
+/** Passes inputs to the consensus rules one at a time, with a clock that excludes the stalls of this member. */
 export class RuleRunner {
   readonly #view: ConsensusView;
   readonly #now: CycleTime;

@@ -8,9 +8,7 @@ import type { CycleTime, Job } from '@aeron/core/internal';
 
 /** The interval at which the consensus rules get a tick. */
 export const RULES_TICK_NS = 1_000_000;
-/**
- * How long the member busy-polls after a driver event, so that the next steps of a handshake aren't delayed by sleep.
- */
+/** How long the member busy-polls after a driver event, so that sleep does not delay a handshake's next steps. */
 const BUSY_POLL_NS = 100_000_000;
 /** The member's stages in the schedule. The client's conductor and the signals of images run in an earlier stage. */
 const INPUT_STAGE = 1;

@@ -105,9 +105,7 @@ export interface NewSnapshot extends Omit<SnapshotLabel, 'timeUnit'> {
   readonly writeBody: (writer: SnapshotWriter) => Task<void>;
 }
 
-/**
- * Writes a snapshot, and returns its recording id once the snapshot is fully recorded. @throws Error on any failure.
- */
+/** Writes a snapshot, and returns its recording id once it is fully recorded. @throws Error on any failure. */
 export function* writeSnapshot(archive: ArchiveSession, snapshot: NewSnapshot): Task<number> {
   const { owner, leadershipTermId, logPosition, appVersion, minReaderVersion, timeUnit } = snapshot;
   const marker = {

@@ -149,8 +149,8 @@ function pointWithId(backup: BackupDirectory, id: number): RestorePoint {
 }
 
 /**
- * Returns the ids of the restore points that no rule retains. The rules apply only to the incarnation of the newest
- * point, and that point always stays. Ages are relative to that point, not to the current time.
+ * Returns the ids of the restore points that no rule retains. The retention rules apply only to the incarnation of the
+ * newest point, and that point always stays. Ages are relative to that point, not to the current time.
  *
  * @throws AeronError INVALID_ARGUMENT if the dropped incarnation is not an earlier one.
  */

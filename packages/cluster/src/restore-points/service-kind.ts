@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Recognises the data of a typed service, so that tools advise only commands that the service has. Nothing but advice
- * may depend on it, because another service is free to write the same bytes. See docs/reference/FORMATS.md.
+ * Recognises the data of a typed service, so that tools suggest only commands that the service supports. Nothing but
+ * advice may depend on it, because another service is free to write the same bytes. See docs/reference/FORMATS.md.
  */
 import { FORMATS, skipPackedValues } from '@aeron/core/internal';
 

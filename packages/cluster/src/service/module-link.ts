@@ -41,7 +41,7 @@ export class ModuleLink {
    */
   hasExtendedProtocol = false;
   /**
-   * The maximum length of a message in the log. A longer message could never be appended, and would block every leader.
+   * The maximum length of a message in the log. A larger message could never be appended, and would block every leader.
    */
   maxLogMessageLength = Number.POSITIVE_INFINITY;
   readonly #serviceId: number;

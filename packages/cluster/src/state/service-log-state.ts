@@ -34,5 +34,5 @@ export interface ServiceLogState {
 /** Unit of the cluster's timestamps. */
 export type ClusterTimeUnitName = keyof typeof ClusterTimeUnit;
 
-/** The reason why a session ended. */
+/** Why a session closed. */
 export type SessionCloseReason = keyof typeof CloseReason;

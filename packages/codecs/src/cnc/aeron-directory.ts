@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * File and directory names of a driver. They are the same in our drivers and clients, and in the Java and C ones.
+ * File and directory names of a driver. They are the same in this implementation, in Java Aeron and in the C driver.
  */
 import type { Files, Host } from '@aeron/core/internal';
 

@@ -207,7 +207,7 @@ export function appendBlockExclusive(
 /**
  * Makes a block of complete frames visible to readers. The caller has called `prepareBlockExclusive`, and has then
  * written the block at the tail, except for the length of the first frame. This function stores that length, so the
- * whole block becomes visible to readers at once.
+ * whole block becomes visible to readers atomically.
  *
  * @param length the length of the block in bytes; must not exceed what is left of the term.
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The wait queues of a log. They are at the end of the log's metadata, in a part that Java Aeron does not use. They
- * exist only with our driver.
+ * exist only with this implementation's driver.
  */
 import { type AtomicBuffer, NO_WAIT_QUEUE, WAIT_QUEUE_LENGTH, WaitQueue, type WakeFile } from '@aeron/core/internal';
 import {

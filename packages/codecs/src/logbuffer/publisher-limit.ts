@@ -32,7 +32,7 @@ export class PublisherLimit {
    * Whether a message may be appended now. One frame always fits, because the driver reserves one frame's worth of
    * memory beyond the limit.
    *
-   * @param maxLength the maximum message length. A longer message is admitted, because the append rejects such a
+   * @param maxLength the maximum message length. A larger message is admitted, because the append rejects such a
    * message anyway.
    */
   admits(length: number, maxLength: number): boolean {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Detects messages from a newer release of this project. Our own messages share Aeron's schemas, so we can't raise the
- * schema version in their header. Instead, a message that older releases must not misread gets a new template id. See
- * docs/internals/typed-services.md#formats.
+ * Detects messages from a newer release of this project. This implementation's extra messages share Aeron's schemas, so
+ * their header can't raise the schema version. Instead, a message that older releases must not misread gets a new
+ * template id. See docs/internals/typed-services.md#formats.
  */
 import { type AeronError, type AtomicBuffer, formatTooNewError, withFields } from '@aeron/core/internal';
 import type { SbeSchema } from './router.ts';

@@ -531,7 +531,7 @@ export class Schedule implements JobWork {
     }
   }
 
-  /** Runs the jobs that are in the stage now. Then rotates the remaining jobs, so that they take turns to run first. */
+  /** Runs the jobs that are in the stage now. Then rotates the remaining jobs, so that each gets to run first. */
   #runJobs(stage: Stage): number {
     const { counts, watches, now } = this;
     const { first } = stage;

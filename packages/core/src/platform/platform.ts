@@ -79,7 +79,7 @@ export interface OpenFile {
    * the operating system. If the disk fills up (ENOSPC), a part of the range may have been written.
    */
   write(position: number, source: Uint8Array, sourceOffset: number, length: number): void;
-  /** Sets the length. A longer file gets zeros, which take no disk space until they are written. */
+  /** Sets the length. An extended file is filled with zeros, which take no disk space until they are written. */
   truncate(length: number): void;
   /**
    * Reserves disk space for the first `length` bytes, so that writing them later can't fail with ENOSPC. A shorter file

@@ -9,7 +9,7 @@
  * Arming and disarming are atomic read-modify-writes of the same word, so one of them comes first, and acts as a fence
  * for the other. Either the producer finds the word armed, or the sleeper sees all that the producer has published.
  *
- * Such a fence costs as much as a short message, so a producer omits the fence while no thread sleeps. When the
+ * Such a fence costs as much as a small message, so a producer omits the fence while no thread sleeps. When the
  * producer stops using fences, it increments the wait queue's epoch. A sleeper that finds a new epoch may have missed a
  * message that was published without a fence, so that sleeper polls again a millisecond later.
  *

@@ -85,7 +85,7 @@ function findReferenceMember(nodes: readonly ClusterNode[]): ClusterNode | undef
  */
 const UNREACHABLE_AFTER_MS = 3000;
 
-/** The members that a leader has no contact with. */
+/** The members that are unreachable from a leader. */
 export function unreachableFollowers({ followers }: MemberState): MemberState['followers'] {
   return followers.filter(({ lastContactMs }) => lastContactMs >= UNREACHABLE_AFTER_MS);
 }
@@ -96,7 +96,7 @@ export function clusterText(key: string): string {
 }
 
 export interface ConsumerStatus {
-  /** Messages that wait on purpose, for a retry or a delay, never make the state worse than `waiting`. */
+  /** Messages that are deliberately held, for a retry or a delay, never make the state worse than `waiting`. */
   readonly state: 'stuck' | 'behind' | 'waiting' | 'working' | 'up to date';
   readonly reason: string;
 }

@@ -68,7 +68,7 @@ function matchKeysOf({ streamId, sessionId, channel }: StreamState): [exact: str
 }
 
 /**
- * Returns the number of bytes that wait for the sender or for the slowest subscriber. The function adds up the backlogs
+ * Returns the number of bytes queued for the sender or for the slowest subscriber. The function adds up the backlogs
  * within each driver, and ignores data in transit. It never compares positions across drivers, because the drivers are
  * sampled at different times.
  */

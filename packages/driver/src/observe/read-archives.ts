@@ -81,8 +81,8 @@ function sumReadings(parts: readonly (MetricReading | null)[]): MetricReading {
 }
 
 /**
- * Whether a publication carries a replay. Replays have no counters of their own, but they are the only publications of
- * an archive whose channel sets a start position.
+ * Whether a publication carries a replay. Replays have no dedicated counters, but they are the only publications of an
+ * archive whose channel sets a start position.
  */
 function isReplay({ client, channel }: PublicationState, archiveClientId: number): boolean {
   return client.id === archiveClientId && channelParameter(channel, 'init-term-id') !== undefined;

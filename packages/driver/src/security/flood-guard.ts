@@ -211,7 +211,7 @@ export class FloodGuard {
 
   /**
    * Builds the reply that carries a cookie. The reply is shorter than the initiation. A salt gives each reply its own
-   * key. That takes the place of WireGuard's long random nonce.
+   * key. The salt replaces WireGuard's long random nonce.
    */
   cookieReply(ownKey: PeerKey, initiation: Uint8Array, address: string, port: number, nowMs: number): Uint8Array {
     const crypto = this.#crypto;

@@ -59,7 +59,7 @@ interface PendingInitiation {
 }
 
 export class HandshakeInitiator {
-  /** The initiations that wait for a response, by the index that each one carries. */
+  /** The in-flight handshake initiations, by the index that each one carries. */
   readonly pending = new Map<number, PendingInitiation>();
   readonly #table: LinkTable;
 

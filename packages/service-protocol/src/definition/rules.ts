@@ -98,7 +98,7 @@ export const NO_RULES: Rules = {
   previous: undefined,
 };
 
-/** Returns the rules with one more handler. @throws ConfigurationError. */
+/** Returns the service rules with one more handler. @throws ConfigurationError. */
 export function nextRules(
   previous: Rules,
   options: VersionOptions<Record<string, TableDeclaration>, Schemas, Schemas, TopicSchemas> & UpgradeOptions<never>,
@@ -197,7 +197,7 @@ function indexesOf([tableName, declared]: [string, TableDeclaration]): [string, 
   return [tableName, indexes];
 }
 
-/** Returns the rules with one more permission. Throws for an unknown name, which would leave a call unprotected. */
+/** Adds a permission to a copy of the rules. Throws for an unknown name, which would leave a call unprotected. */
 export function withPermission(
   rules: Rules,
   kind: 'permissions' | 'inputPermissions',
@@ -229,7 +229,7 @@ function declaredNames({ commands, queries, events }: Rules): string[] {
   return [...commands.keys(), ...queries.keys(), ...events.keys(), ...PERMISSION_NAMES];
 }
 
-/** Returns the rules with one more handler. @throws ConfigurationError. */
+/** Returns the service rules with one more handler. @throws ConfigurationError. */
 export function withHandler(rules: Rules, kind: HandlerKind, name: string, handler: Handler): Rules {
   checkSchema(name, handler.schema);
   check(
@@ -255,7 +255,7 @@ export function withHandler(rules: Rules, kind: HandlerKind, name: string, handl
   return { ...rules, [kind]: new Map(rules[kind]).set(name, handler) };
 }
 
-/** The versions that this code has, oldest first. */
+/** The service versions that this code defines, oldest first. */
 export function versionsOf(rules: Rules): Rules[] {
   return rules.previous === undefined ? [] : [...versionsOf(rules.previous), rules];
 }

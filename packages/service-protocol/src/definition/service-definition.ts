@@ -144,7 +144,7 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
    *   permission, no grant is needed to create a topic, or to publish, read or consume if the topic has no ACL.
    * - `admin` allows `activate`, `setLimit`, `client.admin`, and the use of other callers' event consumers. Without
    *   this permission, only members may do that, or any caller if the cluster has neither keys nor an authenticator.
-   * - `*` applies to all other names that have no permission of their own. Without `*`, those names are open to all
+   * - `*` applies to all other names that have no explicit permission. Without `*`, those names are open to all
    *   clients. `*` never allows what would otherwise be forbidden. It receives no value.
    */
   allow<Name extends keyof Permitted<S> & string>(

@@ -105,7 +105,7 @@ export function decodeAll(bytes: Uint8Array): Iterable<unknown> {
 
 /**
  * Whether the bytes contain all the items that their headers announce. The library allocates an array before it reads
- * the items. Without this check, a short message could use up the memory of all members, and do so again at each
+ * the items. Without this check, a small message could use up the memory of all members, and do so again at each
  * replay.
  */
 function isComplete(bytes: Uint8Array): boolean {

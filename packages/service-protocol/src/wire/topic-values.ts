@@ -151,7 +151,7 @@ export interface ConsumerInfo {
   readonly lagMs: number;
   /** How long the most overdue message has been waiting, excluding retry delays and scheduled delays. */
   readonly overdueMs: number;
-  /** The number of messages that wait for a retry. */
+  /** The number of messages scheduled for a retry. */
   readonly retryingCount: number;
   /** The number of messages waiting for their scheduled time, counting only those that the consumer has loaded. */
   readonly delayedCount: number;

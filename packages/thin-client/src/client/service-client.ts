@@ -112,8 +112,7 @@ export type ServiceCalls<S extends Shape> = ClientBase<S> &
 export type StandbyCalls<S extends Shape> = Pick<ClientBase<S>, 'close' | typeof Symbol.asyncDispose> &
   StandbyTopicCalls & {
     /**
-     * The events of the service, with the same checkpoints as at the leader. `now` means the newest event that the
-     * standby has.
+     * The events of the service, with the same checkpoints as at the leader. `now` means the standby's newest event.
      */
     readonly events: ReadableTopic<ServiceEvent<S['events']>>;
     /**

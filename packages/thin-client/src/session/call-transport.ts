@@ -31,7 +31,7 @@ export interface CallTransport {
   request<CallResponse>(message: Uint8Array, id: number, limits: RequestLimits): Promise<CallResponse>;
   /** Whether the request with this id is a pending item, that is, a batchable request such as a command. */
   hasItem(id: number): boolean;
-  /** Calls the listener whenever the session ends. The transport opens the next session automatically. */
+  /** Calls the listener whenever the session closes. The transport opens the next session automatically. */
   onSessionLost(listener: () => void): void;
   close(): Promise<void>;
 }

@@ -297,7 +297,7 @@ export class GatewayLink {
   #onLost(cause: Error, code?: string): void {
     const { host } = this.#config;
     this.close();
-    // Jitter the delay (50 to 100 % of the backoff), so that a gateway's clients do not all reconnect at once.
+    // Jitter the delay (50 to 100 % of the backoff), so that a gateway's clients do not reconnect simultaneously.
     this.#cancelTimer = host.after(this.#backoffMs.next(host.randomInt32()), () => this.connect());
     this.#listener.onLost(cause, code);
   }

@@ -346,7 +346,7 @@ class ConsumerOwnership {
 
   /**
    * Commits the position and releases the consumer. If a message is in progress, the consumer is released only when the
-   * session ends.
+   * session closes.
    */
   readonly end = (): Promise<void> => {
     this.#cancelTimer?.();
@@ -354,7 +354,7 @@ class ConsumerOwnership {
     this.#source.link.beforeClose.delete(this.end);
     this.#finalCommit ??= this.#commit(true).catch((error) => {
       // Ignore these errors: either this instance already lost the consumer, or the consumer is released when the
-      // session ends.
+      // session closes.
       if (
         !['FENCED', 'UNKNOWN_TOPIC', 'UNKNOWN_CONSUMER', 'FORBIDDEN', 'INCARNATION_CHANGED', 'CLOSED'].includes(
           error.code,

@@ -38,7 +38,7 @@ const TRANSIENT_CODES = ['FENCED', 'OUT_OF_ORDER'];
 const RETRY_WITH_WARNING_CODES = ['LIMIT_REACHED', 'DISK_FULL', 'INCARNATION_CHANGED', 'CLIENT_EXPIRED'];
 /**
  * Errors to ignore on release: either the sink already lost the consumer, or the consumer is released when the session
- * ends.
+ * closes.
  */
 const IGNORED_RELEASE_CODES = [
   ...TRANSIENT_CODES,

@@ -264,7 +264,9 @@ export class TopicLink {
     return resultCodecOf(name).unpack(fields);
   }
 
-  /** Cancels a reader on the leader. Errors are ignored, because the reader is also discarded when the session ends. */
+  /**
+   * Cancels a reader on the leader. Errors are ignored, because the reader is also discarded when the session closes.
+   */
   stop(reader: number): void {
     if (!this.isStandby && !this.isClosing) {
       this.query('aeron.stop', { reader }).catch(() => undefined);

@@ -75,7 +75,7 @@ export class Observer {
   #lagTimer: unknown;
   /** The consumers that had a lag at the last update of all counters. */
   #laggingConsumers: ReportedConsumer[] = [];
-  /** The rules whose limits were last compared with this member's heap. */
+  /** The service rules whose limits were last compared with this member's heap. */
   #checkedRules: Rules | undefined;
 
   constructor(cluster: Cluster, state: ServiceState, requests: Requests) {

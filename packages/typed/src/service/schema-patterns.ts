@@ -11,7 +11,7 @@ import { type Rules, versionsOf } from '@aeron/service-protocol/internal';
 export interface PatternCheckOptions {
   /**
    * Regular expressions of the schemas that are not checked for exponential backtracking. They are compared by source
-   * and flags. List a pattern only if no input can make it slow, because one short input would hang all members.
+   * and flags. List a pattern only if no input can make it slow, because one small input would hang all members.
    */
   readonly uncheckedPatterns?: readonly RegExp[] | undefined;
 }

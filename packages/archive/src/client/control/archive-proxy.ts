@@ -27,7 +27,7 @@ export type ArchiveRequestName = Extract<
 
 type AllFields<Name extends ArchiveRequestName> = Parameters<SbeMessageOf<ArchiveMessages, Name>['set']>[0];
 
-/** The fields of a request that the caller has to set. */
+/** The fields of a request that the caller must set. */
 export type ArchiveRequestFields<Name extends ArchiveRequestName> = Omit<AllFields<Name>, 'controlSessionId'>;
 
 /** This many bytes are enough for any request, apart from its variable-length fields. */

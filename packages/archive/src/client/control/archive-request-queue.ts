@@ -29,7 +29,7 @@ export class ArchiveRequestQueue {
   /** Keyed by correlation id. */
   readonly #entries: PendingCalls<Entry>;
   readonly #unsentEntries = new Set<Entry>();
-  /** Listings that wait for `#listing` to end. They precede every request in `#unsentEntries`. */
+  /** Listings queued until `#listing` ends. They precede every request in `#unsentEntries`. */
   readonly #deferredListings = new Set<Entry>();
   /** The listing that the archive is working on. */
   #listing: Entry | undefined;

@@ -42,9 +42,7 @@ export const SESSION_REQUEST_OPTIONS: OptionKinds<ArchiveRequestOptions> = {
   onDone: Expect.function,
 };
 
-/**
- * A request that was sent, and its result. @typeParam Descriptor what the archive sends for each match of a listing.
- */
+/** A sent request and its result. @typeParam Descriptor what the archive sends for each match of a listing. */
 export class ArchiveRequest<Descriptor = never> {
   readonly name: ArchiveRequestName;
   /** Carried by every response to the request, and by signals and errors that follow from it later. */

@@ -4,7 +4,7 @@ import { ChannelUri, MAX_POSITION, NULL_VALUE } from '@aeron/codecs/internal';
 import { Expect, INT32_MAX, type OptionKinds, parseDurationNs, type Size, toByteCount } from '@aeron/core/internal';
 import type { ArchiveRequestFields } from './archive-proxy.ts';
 
-/** Start position: the oldest message that the recording has. */
+/** Start position: the recording's oldest message. */
 export const FROM_START = -1;
 /** Length of a replay that continues while the recording grows. */
 export const REPLAY_ALL_AND_FOLLOW = -1;

@@ -32,9 +32,9 @@ export interface RetentionOptions {
 /** The part of one recording that is beyond the limits. */
 export interface RetentionResult {
   readonly recordingId: number;
-  /** The end of the part that is beyond the limits. Undefined if the whole recording is beyond the limits. */
+  /** The end of the range that exceeds the retention limits. Undefined if the whole recording exceeds them. */
   readonly newStartPosition: number | undefined;
-  /** Recorded bytes in the part. */
+  /** Recorded bytes in the range to delete. */
   readonly deletedBytes: number;
   /**
    * Whether the data was deleted. False in a dry run. Also false if a replay or another deletion still uses the

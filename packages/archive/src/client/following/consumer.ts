@@ -42,10 +42,7 @@ const IDENTITY_FIELDS = ['streamId', 'initialTermId', 'startTimestamp'] as const
 
 /** The options of `ArchiveClient.consume`. */
 export interface ConsumeOptions extends FollowListener, ReplayAddress {
-  /**
-   * Identifies the consumer. It resumes where the last consumer with this name stopped. A name belongs to one
-   * recording.
-   */
+  /** Identifies the consumer, which resumes from this name's last checkpoint. A name belongs to one recording. */
   readonly name: string;
   /**
    * A new consumer starts with the oldest message (`start`, the default), with what is recorded from now on (`now`), or

@@ -28,7 +28,7 @@ export interface Fingerprint {
   readonly spans: readonly MessageSpan[];
 }
 
-/** The fingerprint of a stream that is being read. Adding a short message to the current span allocates nothing. */
+/** The fingerprint of a stream that is being read. Adding a small message to the current span allocates nothing. */
 export class RunningFingerprint {
   sessionId = 0;
   #previousSpan: MessageSpan | undefined;
@@ -105,10 +105,7 @@ export function* compareSpans(
   return true;
 }
 
-/**
- * Reads a replay up to the position `end`, and returns the hash of its payloads; undefined if the replay closes
- * earlier.
- */
+/** Reads a replay up to position `end`, and returns its payloads' hash; undefined if the replay closes earlier. */
 export function* hashReplay(
   image: Image,
   end: number,

@@ -153,10 +153,7 @@ export class PersistentSubscription {
     return this.#state === 'REPLAY' || this.#state === 'ATTEMPT_SWITCH';
   }
 
-  /**
-   * Whether the subscription has failed permanently; see `failureReason`. The listener's `onError` gets that error
-   * once.
-   */
+  /** Whether the subscription failed permanently; see `failureReason`. The listener's `onError` is called once. */
   get hasFailed(): boolean {
     return this.#failure !== undefined;
   }

@@ -163,8 +163,7 @@ export type SourceLocationName = keyof typeof SourceLocation;
 /** The options of a recording. */
 export interface RecordOptions extends ArchiveWaitOptions {
   /**
-   * Whether the archive stops listening when the first recording ends. Default false: it also records the next
-   * publisher.
+   * Whether the archive stops listening after the first recording. Default false: it records the next publisher too.
    */
   readonly autoStop?: boolean | undefined;
 }

@@ -46,8 +46,8 @@ type LaunchOptions = Pick<MarkFileOptions, 'logger' | 'signal'>;
 /**
  * The options for opening the archive's mark file.
  *
- * @param isOwnVersion whether other files show that the directory has our version. If so, a different version in the
- * mark file counts as corruption, not as an incompatible directory.
+ * @param isOwnVersion whether other files show that the directory has this implementation's version. If so, a different
+ * version in the mark file counts as corruption, not as an incompatible directory.
  */
 export function markFileOptions(config: ArchiveConfig, launch: LaunchOptions, isOwnVersion = false): MarkFileOptions {
   const { markFileDirectoryName, errorBufferLength } = config;

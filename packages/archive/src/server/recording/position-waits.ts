@@ -16,10 +16,7 @@ import type { ControlSession } from '../control/control-session.ts';
 import { requireRecording } from '../rules/recording-rules.ts';
 import type { Recordings } from './recordings.ts';
 
-/**
- * The long-poll timeout. The timeout also removes abandoned waits, because a client that gives up sends no
- * notification.
- */
+/** The long-poll timeout. It also removes abandoned waits, because a client that gives up sends no notice. */
 const LONG_POLL_NS = 1_000_000_000;
 /**
  * The maximum number of waits for one recording and kind of position. The limit also applies to members and local

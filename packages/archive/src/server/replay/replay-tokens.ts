@@ -62,9 +62,7 @@ export class ReplayTokens {
     return token;
   }
 
-  /**
-   * Returns the session to which the token was issued, or undefined if the token is not valid for this recording now.
-   */
+  /** Returns the session to which the token was issued; undefined if the token is not valid for this recording. */
   sessionOf(token: bigint, recordingId: number | bigint): ControlSession | undefined {
     const issued = this.#issuedTokens.get(token);
     const isValid =

@@ -248,7 +248,7 @@ export class ReplicationSession implements Session {
     yield* this.#times?.finish('REPLICATE') ?? [];
     const isSynced = hasReached(stopPosition);
     if (isSynced) {
-      this.#replay = undefined; // the replay ends by itself, so it need not be stopped
+      this.#replay = undefined; // the replay ends automatically, so it need not be stopped
       this.#signal('SYNC', this.#position);
     }
     this.#logDone(image, { srcStopPosition: stopPosition, replayPosition, isSynced });

@@ -83,7 +83,7 @@ export class TimeIndexCopier {
     return false;
   }
 
-  /** Copies the index entries for all data that the copy has now. */
+  /** Copies the index entries for all data copied so far. */
   *finish<State extends string>(state: State): Task<void, State> {
     yield* until(state, () => this.poll() || undefined);
     this.#nextNs = 0;

@@ -60,9 +60,7 @@ export class ServiceAcks {
     }
   }
 
-  /**
-   * Returns the recording id of a service's background snapshot: -1 if it failed, undefined while it is being written.
-   */
+  /** Returns the recording id of a service's background snapshot: -1 if it failed, undefined while in progress. */
   writtenSnapshot(serviceId: number, logPosition: number): number | undefined {
     return this.#writtenSnapshots[serviceId]?.find((each) => each.logPosition === logPosition)?.recordingId;
   }

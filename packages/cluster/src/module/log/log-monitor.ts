@@ -103,7 +103,7 @@ export class LogMonitor {
     return this.#isLagging ? position : undefined;
   }
 
-  /** Makes `poll` report the positions again, because the rules ignore reports during a log operation. */
+  /** Makes `poll` report the positions again, because the consensus rules ignore reports during a log operation. */
   forceReport(): void {
     this.#recordedPosition = -1;
   }

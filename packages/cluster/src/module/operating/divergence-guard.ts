@@ -65,9 +65,7 @@ export function* pauseAfterDivergence(dependencies: ModuleDependencies): Task<vo
 export class DivergenceGuard {
   readonly #dependencies: ModuleDependencies;
   readonly #member: GuardedMember;
-  /**
-   * For each service and peer, the digest start position of the last reported mismatch. It prevents duplicate reports.
-   */
+  /** For each service and peer, the digest start position of the last reported mismatch, to avoid duplicates. */
   readonly #reportedMismatches = new Map<string, number>();
   /** The log position up to which responses were released, by service id. */
   readonly #releasedPositions = new Map<number, number>();

@@ -40,7 +40,7 @@ export class ClusterBootstrap {
     return this.#listenNs <= 0;
   }
 
-  /** Call it each time that the member has read its inbox. */
+  /** Call this after each read of the member's inbox. */
   onInboxRead(nowNs: number): void {
     this.#listenNs -= Math.min(nowNs - this.#polledNs, MAX_POLL_GAP_NS);
     this.#polledNs = nowNs;

@@ -78,7 +78,9 @@ export function sendServiceHello({ archive, config, memberFiles, membership, ser
 type HelloDependencies = Pick<LogDependencies, 'archive' | 'config' | 'memberFiles' | 'membership' | 'serviceLink'>;
 
 export class RecoveryMonitor {
-  /** Whether the leader lacks entries that this member knows to be committed. No snapshot may then replace them. */
+  /**
+   * Whether the leader is missing entries that this member knows to be committed. No snapshot may then replace them.
+   */
   hasRejectedLeader = false;
   readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
@@ -297,9 +299,7 @@ export class RecoveryMonitor {
     }
   }
 
-  /**
-   * Transfers leadership, if this member leads, so that the others need not wait for a timeout when this member leaves.
-   */
+  /** Transfers leadership if this member leads, so that the other members need not wait for a timeout. */
   *#transferLeadership(): Task<void> {
     const { config, platform, streams, submit } = this.#dependencies;
     const { leadershipTermId, role } = this.#view;

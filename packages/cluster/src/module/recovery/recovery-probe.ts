@@ -50,9 +50,7 @@ export function filterByIncarnation(
 export class RecoveryProbe {
   readonly #dependencies: ModuleDependencies;
   readonly #links: MemberLinks;
-  /**
-   * For each running probe, the members that it queried, and their replies. Replies from other members do not count.
-   */
+  /** For each running probe, the queried members and their replies. Replies from other members do not count. */
   readonly #probes = new Map<number, { probedIds: readonly number[]; reports: Map<number, LogStateReport> }>();
   /** The latest probes that timed out with replies missing, and how long they waited. */
   #expiredProbe: { correlationId: number; reports: ReadonlyMap<number, LogStateReport>; waitNs: number }[] = [];

@@ -110,9 +110,7 @@ export class RepairSpace {
     return sum;
   }
 
-  /**
-   * Deletes the old recordings. It first invalidates their snapshots, so that a start after a crash can't load them.
-   */
+  /** Deletes the old recordings. Invalidates their snapshots first, so that a restart after a crash can't load them. */
   *#discardRecordings(): Task<void> {
     const { archive, logger, recordingLog, membership } = this.#disk;
     if (this.hasDiscarded || !this.spareRecordingIds?.length) {

@@ -185,9 +185,7 @@ export class ConnectingClients {
     }
   }
 
-  /**
-   * Whether this identity has too many pending publications, which would delay other identities in the driver's queue.
-   */
+  /** Whether this identity has too many pending publications, which would delay others in the driver's queue. */
   #mustDefer(identity: Identity): boolean {
     const earlier = this.#clients.filter(
       ({ request, stream }) => request.identity === identity && (stream.isAdding || stream.isDeferred),
@@ -215,7 +213,8 @@ export class ConnectingClients {
   }
 
   /**
-   * Whether another identity has a session. If not, this identity's requests delay nobody, and are not rate limited.
+   * Whether another identity has a session. If not, this identity's requests delay no other client, and are not rate
+   * limited.
    */
   #hasOtherOwners(identity: Identity): boolean {
     return [...this.#dependencies.state.sessions].some((session) => sessionOwner(session) !== identity);
@@ -388,9 +387,7 @@ export interface ConnectRequest {
   /** Correlation id of the image on which the request arrived. It distinguishes this client's messages from others. */
   readonly imageId: number;
   readonly identity: Identity;
-  /**
-   * The session id of the request's image. It does not identify the sender, because publications can choose their ids.
-   */
+  /** The session id of the request's image. It does not identify the sender, as publications can choose their ids. */
   readonly ingressSessionId?: number;
   readonly clientInfo: string;
   /** The address from which the client sends. */

@@ -50,9 +50,7 @@ export function extensionControl(
   };
 }
 
-/**
- * Checks that a message has an SBE header of a non-cluster schema, so that it can't be mistaken for a cluster message.
- */
+/** Checks that a message's SBE header has a non-cluster schema, so that it can't pass for a cluster message. */
 function checkSchema(message: Uint8Array): void {
   checkArgument('message', message, Expect.bytes);
   const schemaId = (message[SCHEMA_ID_OFFSET] ?? 0) | ((message[SCHEMA_ID_OFFSET + 1] ?? 0) << 8);

@@ -62,9 +62,7 @@ const MAX_IN_FLIGHT_BYTES = 4 * 1024 * 1024;
 
 /** What a caller and a session have in common. */
 class Account {
-  /**
-   * The service time that the account has used. It is raised after an idle period, so that idle time earns no credit.
-   */
+  /** The service time used by the account. It is raised after an idle period, so that idle time earns no credit. */
   spentNs = 0;
   /** Calls that are admitted and not done, and their estimated time. */
   inFlightCount = 0;

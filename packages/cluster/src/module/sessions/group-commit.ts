@@ -12,7 +12,7 @@ const MIN_ENTRY_COUNT = 128;
 const FULL_BATCH_LENGTH = 1024 ** 2;
 /**
  * The maximum wait. It is longer than the commit latency of a busy machine. If commits take even longer, several
- * batches are in flight at once.
+ * batches are in flight concurrently.
  */
 const MAX_WAIT_NS = 25 * NS_PER_MS;
 

@@ -61,9 +61,7 @@ export class Readers {
     this.connecting = new ConnectingClients(host, (client) => this.open.add(client));
   }
 
-  /**
-   * Starts serving readers if this member is a standby. Call it after each election, as each role change causes one.
-   */
+  /** Starts serving readers if this member is a standby. Call after each election; each role change causes one. */
   onElectionCompleted(): void {
     if (!this.isServing && this.#mayServe) {
       const { host } = this.#dependencies.platform;
@@ -182,9 +180,7 @@ export class Readers {
     }
   }
 
-  /**
-   * Requests the leader's read position. It does so even without readers, so that the first reader finds fresh state.
-   */
+  /** Requests the leader's read position, even without readers, so that the first reader finds fresh state. */
   #requestReadPosition(nowNs: number): void {
     const { config, platform, membership, view } = this.#dependencies;
     const { leaderMemberId, leadershipTermId } = view;

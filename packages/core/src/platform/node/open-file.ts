@@ -111,7 +111,7 @@ export class NodeOpenFile implements OpenFile {
   }
 }
 
-// Writes to a file with the C library. For one short frame, that takes a fifth less time than `fs.writeSync`.
+// Writes to a file with the C library. For one small frame, that takes a fifth less time than `fs.writeSync`.
 
 /** Writes to a file. Returns the bytes written, or 0 on failure: retry with `fs` to get the error. */
 type DirectWrite = (descriptor: number, source: Uint8Array, offset: number, length: number, position: number) => number;

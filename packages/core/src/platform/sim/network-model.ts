@@ -18,7 +18,7 @@ export interface LinkModel {
   readonly jitterNs: number;
   /** Bits per second; 0 for no limit. */
   readonly bandwidth: number;
-  /** Maximum number of bytes that wait for a link with limited bandwidth. Further datagrams are lost. */
+  /** Maximum number of bytes queued for a link with limited bandwidth. Further datagrams are lost. */
   readonly queueLength: number;
 }
 

@@ -342,7 +342,7 @@ class NetworkLink {
     this.#counts = counts;
   }
 
-  /** Number of bytes that wait for the link. */
+  /** Number of bytes queued for the link. */
   backlog(nowNs: number): number {
     const { bandwidth } = this.model;
     return bandwidth === 0 ? 0 : (Math.max(0, this.#freeAtNs - nowNs) * bandwidth) / NS_PER_SECOND / BITS_PER_BYTE;

@@ -61,7 +61,7 @@ export class GatewayQuotas {
     }
   }
 
-  /** Releases all that a holder has. Idempotent. */
+  /** Releases all of a holder's reservations. Idempotent. */
   release(caller: string, holder: QuotaHolder): void {
     this.add(caller, holder, Number.NEGATIVE_INFINITY);
   }

@@ -80,7 +80,9 @@ export class Unauthenticated {
     this.#onFull = onFull;
   }
 
-  /** Tracks a new connection. With TLS, `beginHandshake` is called when it is the turn of the connection's network. */
+  /**
+   * Tracks a new connection. With TLS, `beginHandshake` is called when round-robin selects the connection's network.
+   */
   addConnection(connection: PendingConnection, socket: Socket, beginHandshake?: () => void): void {
     const { network } = connection;
     const begin = (): void => {

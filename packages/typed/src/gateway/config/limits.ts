@@ -11,7 +11,7 @@ export const GATEWAY_LIMITS = {
   arrivalMs: 10_000,
   /** The keep-alive timeout. It exceeds the 60 s of load balancers, which must close an idle connection first. */
   idleMs: 75_000,
-  /** The time that a client has to send a body, or to read a response or a part of an event stream. */
+  /** The timeout for a client to send a body, or to read a response or a part of an event stream. */
   drainMs: 30_000,
   /**
    * The maximum size of a request's headers. The unauthenticated pipelined requests of a connection share this limit.

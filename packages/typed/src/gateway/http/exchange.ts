@@ -211,7 +211,7 @@ export class Exchange extends ClientAccess {
       return;
     }
     if (this.response.headersSent) {
-      // The event is named "failure", because an EventSource has an event "error" of its own.
+      // The event is named "failure", because an EventSource has a built-in "error" event.
       this.#finish(`event: failure\ndata: ${errorBodyOf(error)}\n\n`);
       return;
     }

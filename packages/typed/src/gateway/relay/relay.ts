@@ -200,7 +200,7 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   awaitsDrain = false;
   readonly #dependencies: RelayDependencies;
   readonly #peer: Peer;
-  /** The frames that wait for the caller's time slice. Reading from the client is paused while there are any. */
+  /** The frames queued for the caller's time slice. Reading from the client is paused while there are any. */
   readonly #inbox: Uint8Array[] = [];
   #inboxLength = 0;
   /** `ready`: the relay has sent a `ready` frame and awaits `begin`. This handshake repeats with each new leader. */

@@ -8,7 +8,7 @@
 import { Multimap } from '../../machine/multimap.ts';
 import type { Consumer, ExclusiveConsumer } from './topic.ts';
 
-/** An instance whose session has ended. */
+/** An instance whose session closed. */
 export interface Disconnected {
   readonly consumer: Consumer;
   /** The id of the worker; null for the active instance of an exclusive consumer. */

@@ -16,7 +16,7 @@ const NO_CREDIT: Credit = { concurrency: 0, prefetchCount: 0, keyBatchLength: 1,
 export interface Instance extends InstanceOrigin {
   readonly id: number;
   readonly caller: string;
-  /** Null when the session has ended. The worker may still run, so it keeps its leases. */
+  /** Null when the session is closed. The worker may still run, so it keeps its leases. */
   sessionId: number | null;
   credit: Credit;
   /** The time of the worker's last take. Null if it must send a take before it gets more messages. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Bounded memory for received datagrams that wait for the next poll: a ring of bytes, and a descriptor per datagram.
+ * Bounded memory for received datagrams buffered until the next poll: a ring of bytes, and a descriptor per datagram.
  * Datagrams are rejected if the ring is full. A datagram is never split: a datagram that does not fit at the end of the
  * ring is stored at the start.
  *

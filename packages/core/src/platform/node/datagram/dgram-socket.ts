@@ -21,9 +21,9 @@ import { TRANSIENT_CODES } from './transient-errors.ts';
 
 /** Limits for the memory of one socket. */
 export interface DgramLimits {
-  /** Maximum number of bytes that wait for `poll`. */
+  /** Maximum number of bytes buffered for `poll`. */
   readonly receiveRingLength: number;
-  /** Maximum number of datagrams that wait for `poll`, a power of two. */
+  /** Maximum number of datagrams buffered for `poll`, a power of two. */
   readonly receiveCountMax: number;
   /** Maximum number of in-flight sends. */
   readonly sendCountMax: number;
