@@ -363,8 +363,8 @@ class NodeLauncher implements Reloadable {
   }
 }
 
-// Runs the parts of a node in one thread, as stages of one schedule. So a message goes from the socket to the log, to
-// disk and into a position report without a context switch, and a component without work is not run.
+// Runs the components of a node in one thread, as stages of one schedule. So a message goes from the socket to the log,
+// to disk and into a position report without a context switch, and a component without work is not run.
 
 const STAGES = { driver: 0, archive: 1, module: 2 };
 /**

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { isRestartRequest } from '../protocol/restart-request.ts';
 
-/** Starts and closes the parts of a node: each component depends on the previous ones. */
+/** Starts and closes the components of a node: each component depends on the previous ones. */
 
 export interface Component {
   /** Settles when the component has exited. */

@@ -247,7 +247,7 @@ function isWellFormed({
   );
 }
 
-/** The parts that a restore of the restore point reads. */
+/** The parts needed to restore from this restore point. */
 export function partsOf({ snapshots, log, files }: SnapshotsAndLog): BackupPart[] {
   return [...snapshots, log, ...files].flatMap(({ parts }) => parts);
 }

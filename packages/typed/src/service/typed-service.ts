@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Turns a service definition into a `ClusteredService`, by wiring the replicated component to the member-local
- * components.
- */
+/** Turns a service definition into a `ClusteredService`, by wiring the replicated part to the member-local parts. */
 
 import { skipPackedValues } from '@aeron/base/internal';
 import type { Cluster, ClusteredService } from '@aeron/cluster';
