@@ -188,7 +188,7 @@ it.each([
   [{ self: 'a:9000', members: ['b:9000'] }, 'including this one'],
   [{ self: 'a:9000', members: ['a:9000', 'a:9001'] }, 'the 5 ports above'],
   [{ self: 'a' }, 'address=a'],
-  [{ self: 'a:9000', keyFile: 'a.key' }, 'option=keyFile'],
+  [{ self: 'a:9000', keyFile: 'a.key' }, 'unknown option: keyFile='],
 ])('serve rejects %j', async (options, problem) => {
   await using nodes = await plan(0);
   await expect(serve(counter, { ...options, directory: nodes.rootDirectory })).rejects.toThrow(problem);

@@ -54,6 +54,7 @@ export {
   nextStride,
   type OptionKinds,
   onAbort,
+  optionsProblem,
   type PendingCall,
   PendingCalls,
   pickWaitOptions,

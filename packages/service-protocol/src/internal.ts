@@ -33,13 +33,13 @@ export {
 export type { Definition } from './definition/service-definition.ts';
 export {
   type Bounds,
+  checkDeclaration,
   type DiskLimits,
   type IndexSpec,
   type InputOf,
   isSchema,
   type MemoryLimits,
   type OutputOf,
-  rejectUnknownDeclaration,
   type Schema,
   type ServiceLimits,
   type Shape,
@@ -157,7 +157,6 @@ export {
   NAME,
   NAME_RULE,
   oneOf,
-  optionsProblem,
   stringUpTo,
   type ValueOf,
 } from './wire/fields.ts';

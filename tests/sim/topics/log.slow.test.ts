@@ -23,7 +23,7 @@ it('gives a message an offset, a time, a key, an id and headers, and types its v
     await expect(trips.publish({ vehicle: 'a', km: 1 }, { key: 'é'.repeat(128) })).rejects.toThrow(
       /1 to 255 bytes: key=/,
     );
-    await expect(trips.publish({ vehicle: 'a', km: 1 }, { kye: 'a' } as never)).rejects.toThrow(/option=kye/);
+    await expect(trips.publish({ vehicle: 'a', km: 1 }, { kye: 'a' } as never)).rejects.toThrow(/unknown option: kye=/);
     await client.topic('trips', { maxAge: '7s' });
     expect(reports).toEqual([expect.stringMatching(/maxAgeMs=604800000 given=7000/)]);
     await expect(client.topic('a b')).rejects.toThrow(/name=a b/);

@@ -22,7 +22,17 @@ export interface ArgumentKind {
 /** The kind of each option. The compiler rejects a table with a missing option. */
 export type OptionKinds<Options> = { readonly [Name in keyof Options]-?: ArgumentKind };
 
+/** The valid options of a call: their kinds, or only their names if the caller checks the values itself. */
+export type ValidOptions = KindTable | readonly string[];
+type KindTable = Readonly<Record<string, ArgumentKind>>;
+
 const MAX_SHOWN_LENGTH = 80;
+const NO_KINDS: KindTable = {};
+/** Defined outside `Expect`, so that `optionsProblem` does not pull that table into a browser bundle. */
+const RECORD: ArgumentKind = {
+  expected: 'an object',
+  accepts: (value) => isObject(value) && Object.prototype.toString.call(value) === '[object Object]',
+};
 
 function kind(expected: string, accepts: (value: unknown) => boolean): ArgumentKind {
   return { expected, accepts };
@@ -64,10 +74,7 @@ const argumentKinds = () =>
     date: kind('a valid Date', (value) => value instanceof Date && !Number.isNaN(value.getTime())),
     signal: kind('an AbortSignal', (value) => isObject(value) && 'aborted' in value),
     /** An object whose properties are data, and can have any name. */
-    record: kind(
-      'an object',
-      (value) => isObject(value) && Object.prototype.toString.call(value) === '[object Object]',
-    ),
+    record: RECORD,
 
     integer,
     int32: kind('a signed 32-bit integer', (value) => isIntegerIn(value, -INT32_MAX - 1, INT32_MAX)),
@@ -131,30 +138,39 @@ export function checkArgument(name: string, value: unknown, kind: ArgumentKind):
 }
 
 /**
- * Checks an object of options. An option that is undefined counts as not given, and so does the whole object.
- *
- * @throws AeronError INVALID_ARGUMENT for an unknown option, a value of another kind, or a missing required option.
+ * Returns the error message for an unknown option, a value of another kind, or a missing required option. An option
+ * that is undefined counts as not given, and so does the whole object. The caller chooses the error class.
  */
+export function optionsProblem(name: string, options: unknown, valid: ValidOptions): string | undefined {
+  const names = Array.isArray(valid) ? valid : undefined;
+  const kinds = names === undefined ? (valid as KindTable) : NO_KINDS;
+  if (options === undefined ? hasRequired(kinds) : !RECORD.accepts(options)) {
+    return argumentProblem(name, options, RECORD);
+  }
+  const values = (options ?? NO_KINDS) as Readonly<Record<string, unknown>>;
+  for (const key in values) {
+    if (!(names?.includes(key) ?? Object.hasOwn(kinds, key)) && Object.hasOwn(values, key)) {
+      return unknownOption(key, values[key], names ?? Object.keys(kinds));
+    }
+  }
+  for (const key in kinds) {
+    const kind = kinds[key] as ArgumentKind;
+    if ((values[key] !== undefined || kind.isRequired === true) && !kind.accepts(values[key])) {
+      return argumentProblem(key, values[key], kind);
+    }
+  }
+  return undefined;
+}
+
+/** @throws AeronError INVALID_ARGUMENT if `optionsProblem` finds a problem. */
 export function checkOptions<Options extends object>(
   name: string,
   options: Options | undefined,
   kinds: OptionKinds<NoInfer<Options>>,
 ): void {
-  const table = kinds as Readonly<Record<string, ArgumentKind>>;
-  const values = (options ?? {}) as Readonly<Record<string, unknown>>;
-  if (options !== undefined || hasRequired(table)) {
-    checkArgument(name, options, Expect.record);
-  }
-  for (const key in values) {
-    if (!Object.hasOwn(table, key)) {
-      throw new AeronError('INVALID_ARGUMENT', unknownOption(key, values[key], Object.keys(table)));
-    }
-  }
-  for (const key in table) {
-    const kind = table[key] as ArgumentKind;
-    if (values[key] !== undefined || kind.isRequired === true) {
-      checkArgument(key, values[key], kind);
-    }
+  const problem = optionsProblem(name, options, kinds as KindTable);
+  if (problem !== undefined) {
+    throw new AeronError('INVALID_ARGUMENT', problem);
   }
 }
 
@@ -172,7 +188,7 @@ export function checkListener<Listener extends object>(
   checkOptions('listener', Object.fromEntries(names.map((name) => [name, listener?.[name]])), kinds as never);
 }
 
-function hasRequired(table: Readonly<Record<string, ArgumentKind>>): boolean {
+function hasRequired(table: KindTable): boolean {
   for (const key in table) {
     if (table[key]?.isRequired === true) {
       return true;
@@ -216,13 +232,13 @@ export function unknownOption(name: string, value: unknown, validNames: readonly
  *
  * @throws AeronError INVALID_ARGUMENT.
  */
-export function throwInvalidArgument(
-  name: string,
-  value: unknown,
-  kind: Pick<ArgumentKind, 'expected' | 'isSecret'>,
-): never {
+export function throwInvalidArgument(name: string, value: unknown, kind: Omit<ArgumentKind, 'accepts'>): never {
+  throw new AeronError('INVALID_ARGUMENT', argumentProblem(name, value, kind));
+}
+
+function argumentProblem(name: string, value: unknown, kind: Omit<ArgumentKind, 'accepts'>): string {
   const valueText = kind.isSecret === true && typeof value === 'string' ? 'a string' : describeValue(value);
-  throw new AeronError('INVALID_ARGUMENT', `${name} must be ${kind.expected}: ${name}=${valueText}`);
+  return `${name} must be ${kind.expected}: ${name}=${valueText}`;
 }
 
 /** A short description of any value. Quotes distinguish `"7"` from `7`. It runs no user code, so it can't throw. */

@@ -18,12 +18,12 @@ import {
 import {
   type CallerContext,
   type Context,
+  checkDeclaration,
   type Merged,
   type None,
   type OutputOf,
   type QueryContext,
   type ReadonlyTables,
-  rejectUnknownDeclaration,
   type Schema,
   type Schemas,
   type Shape,
@@ -184,7 +184,7 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
         Context<NoInfer<Upgraded<S, State, Events, Errors, Topics>>> & { readonly previous: ReadonlyTables<S['state']> }
       >,
   ): ServiceDefinition<Upgraded<S, State, Events, Errors, Topics>> {
-    rejectUnknownDeclaration('upgrade', options, [...VERSION_NAMES, 'migrate', 'activation']);
+    checkDeclaration('upgrade', options, [...VERSION_NAMES, 'migrate', 'activation']);
     return new ServiceDefinition(nextRules(this.rules, options));
   }
 
@@ -218,6 +218,6 @@ export function defineService<
 >(
   options: VersionOptions<State, Events, Errors, Topics>,
 ): ServiceDefinition<Shape<State, Events, Errors, None, None, None, Topics>> {
-  rejectUnknownDeclaration('defineService', options, VERSION_NAMES);
+  checkDeclaration('defineService', options, VERSION_NAMES);
   return new ServiceDefinition(nextRules(NO_RULES, options));
 }

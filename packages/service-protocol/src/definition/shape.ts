@@ -5,10 +5,11 @@ import {
   ConfigurationError,
   type Duration,
   describeValue,
+  optionsProblem,
   type Size,
+  type ValidOptions,
   withFields,
 } from '@aeron/base/internal';
-import { optionsProblem } from '../wire/fields.ts';
 import type { MessageHeaders } from '../wire/records.ts';
 import { valueCountOf } from '../wire/value-counts.ts';
 
@@ -136,7 +137,7 @@ function tableWith<Row, Key extends TableKey, Indexes>(
   return {
     indexes,
     index(name, fields, options) {
-      rejectUnknownDeclaration('index', options, ['unique']);
+      checkDeclaration('index', options, ['unique']);
       const { unique: isUnique = false } = options ?? {};
       if (typeof isUnique !== 'boolean') {
         throw new ConfigurationError(
@@ -148,11 +149,11 @@ function tableWith<Row, Key extends TableKey, Indexes>(
   };
 }
 
-/** Validates the options of a declaration. @throws ConfigurationError unless absent or an object with known keys. */
-export function rejectUnknownDeclaration(call: string, options: unknown, knownKeys: readonly string[]): void {
-  const problem = optionsProblem(call, options, knownKeys);
+/** @throws ConfigurationError for invalid options. Ignoring a misspelled option could drop a constraint or a limit. */
+export function checkDeclaration(call: string, options: unknown, valid: ValidOptions): void {
+  const problem = optionsProblem('options', options, valid);
   if (problem !== undefined) {
-    throw new ConfigurationError(problem);
+    throw new ConfigurationError(`${call}: ${problem}`);
   }
 }
 

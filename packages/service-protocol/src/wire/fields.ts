@@ -3,7 +3,7 @@
  * The field types of built-in calls. Each type checks a value that a client has sent, and has a description for errors
  * and documentation.
  */
-import { describeValue, isValidName, MAX_NAME_LENGTH, type MessageText, withFields } from '@aeron/base/internal';
+import { isValidName, MAX_NAME_LENGTH } from '@aeron/base/internal';
 
 const MAX_PREVIEW_LENGTH = 60;
 
@@ -29,23 +29,6 @@ export function isCount(value: unknown): boolean {
 
 function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
   return Object.prototype.toString.call(value) === '[object Object]';
-}
-
-/**
- * Returns an error message if the options have an unknown key. Ignoring a misspelled option could run a command twice,
- * or drop a unique constraint or a topic limit.
- */
-export function optionsProblem(call: string, options: unknown, known: readonly string[]): MessageText | undefined {
-  if (options === undefined) {
-    return undefined;
-  }
-  if (!isMap(options)) {
-    return withFields`the options of ${call} must be an object: options=${describeValue(options)}`;
-  }
-  const unknownKey = Object.keys(options).find((name) => !known.includes(name));
-  return unknownKey === undefined
-    ? undefined
-    : withFields`unknown option for ${call}: option=${unknownKey}. Valid options: ${known.join(', ')}`;
 }
 
 /** Creates a field type. `accepts` must return true only for values of type `Value`. */

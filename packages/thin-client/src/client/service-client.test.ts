@@ -117,16 +117,16 @@ it.each([
   ['status', 'a standby'],
 ])('%s at %s rejects options that it would ignore, and sends nothing', async (name, cursor) => {
   const { call, sent } = await connect(cursor === 'a standby');
-  await expect(call(name, { idempotencykey: 'k' })).rejects.toMatchObject(rejection('option=idempotencykey'));
+  await expect(call(name, { idempotencykey: 'k' })).rejects.toMatchObject(rejection('unknown option: idempotencykey='));
   await expect(call(name, 'order-17')).rejects.toMatchObject(rejection('options="order-17"'));
   await expect(call(name, null)).rejects.toMatchObject(rejection('options=null'));
   expect(sent).toEqual([]);
 });
 
 it.each([
-  ['pay', { step: {} }, 'option=step'],
-  ['balance', { idempotencyKey: 'k' }, 'option=idempotencyKey'],
-  ['balance', { maxAgeMs: 5 }, 'option=maxAgeMs'],
+  ['pay', { step: {} }, 'unknown option: step='],
+  ['balance', { idempotencyKey: 'k' }, 'unknown option: idempotencyKey='],
+  ['balance', { maxAgeMs: 5 }, 'unknown option: maxAgeMs='],
   ['admin.acceptLoss', { force: 'false' }, 'force=false'],
 ])('%s rejects %j', async (name, options, text) => {
   const { call, sent } = await connect();

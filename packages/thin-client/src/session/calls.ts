@@ -9,6 +9,7 @@ import {
   fail,
   isAeronError,
   isValidName,
+  optionsProblem,
   parseDurationMs,
   type RequestLimits,
   withFields,
@@ -35,7 +36,6 @@ import {
   NAME_RULE,
   NOT_LOGGED,
   type Outcome,
-  optionsProblem,
   PackedWriter,
   PROTOCOL_VERSION,
   QUERY,
@@ -395,11 +395,11 @@ export function invalid(message: string, issues?: unknown): CallError {
   return new CallError('INVALID_INPUT', message, { outcome: 'not-applied', data: issues });
 }
 
-/** Validates a call's options. @throws CallError INVALID_INPUT unless absent or an object with known keys. */
+/** @throws CallError INVALID_INPUT for an unknown option. Ignoring a misspelled one could run a command twice. */
 export function rejectUnknown(call: string, options: unknown, known: readonly string[]): void {
-  const problem = optionsProblem(call, options, known);
+  const problem = optionsProblem('options', options, known);
   if (problem !== undefined) {
-    throw invalid(String(problem));
+    throw invalid(`${call}: ${problem}`);
   }
 }
 

@@ -8,15 +8,16 @@ import {
   dispatchLogMessage,
   errorLogMessage,
   type Logger,
+  type OptionKinds,
   realTime,
   toMilliseconds,
   withFields,
 } from '@aeron/base/internal';
 import {
   allowsPlaintext,
+  checkDeclaration,
   type Definition,
   NO_RULES,
-  rejectUnknownDeclaration,
   type Shape,
 } from '@aeron/service-protocol/internal';
 import { type ClientBase, createClient, type ServiceCalls } from '../client/service-client.ts';
@@ -60,16 +61,19 @@ export interface UrlConnectOptions extends OutageOptions {
 /** All calls of a client of a topic server, regardless of its transport. */
 export type TopicServerCalls = Omit<ClientBase<Shape>, 'activate' | 'events'>;
 
-/** The type of each option, where `typeof` can check it. */
-const OPTION_TYPES: Record<keyof UrlConnectOptions, string | undefined> = {
-  url: undefined,
-  token: undefined,
-  allowInsecureToken: 'boolean',
-  connectTimeoutMs: undefined,
-  signal: 'object',
-  logger: 'object',
-  errorHandler: 'function',
-  onConnectionChange: 'function',
+/** `Expect` has exact kinds, but it would enlarge a browser bundle. */
+const ofType = (type: string) => ({ expected: `of type ${type}`, accepts: (value: unknown) => typeof value === type });
+const CHECKED_LATER = { expected: 'anything', accepts: () => true };
+
+const OPTIONS: OptionKinds<UrlConnectOptions> = {
+  url: CHECKED_LATER,
+  token: CHECKED_LATER,
+  allowInsecureToken: ofType('boolean'),
+  connectTimeoutMs: CHECKED_LATER,
+  signal: ofType('object'),
+  logger: ofType('object'),
+  errorHandler: ofType('function'),
+  onConnectionChange: ofType('function'),
 };
 
 /**
@@ -94,7 +98,7 @@ export async function connect(
 ): Promise<unknown> {
   const rules = (serviceOrOptions as Definition | undefined)?.rules;
   const options = (rules === undefined ? serviceOrOptions : serviceOptions) as UrlConnectOptions;
-  checkOptions(options);
+  checkUrlOptions(options);
   const {
     url,
     token,
@@ -138,7 +142,7 @@ export async function connect(
   }
 }
 
-function checkOptions(options: UrlConnectOptions | undefined): void {
+function checkUrlOptions(options: UrlConnectOptions | undefined): void {
   if (options === undefined || [options?.url ?? []].flat().length === 0) {
     const advice = 'To connect with the members option, use @aeron/topics or @aeron/typed';
     throw new ConfigurationError(
@@ -146,13 +150,7 @@ function checkOptions(options: UrlConnectOptions | undefined): void {
     );
   }
   const setOptions = Object.entries(options).filter(([, each]) => each !== undefined);
-  rejectUnknownDeclaration('a client with a URL', Object.fromEntries(setOptions), Object.keys(OPTION_TYPES));
-  for (const [name, value] of setOptions) {
-    const type = OPTION_TYPES[name as keyof UrlConnectOptions];
-    if (type !== undefined && typeof value !== type) {
-      throw new ConfigurationError(withFields`expected type ${type}: option=${name} type=${typeof value}`);
-    }
-  }
+  checkDeclaration('connect with a URL', Object.fromEntries(setOptions), OPTIONS);
   const { token } = options;
   const problem = token === undefined || typeof token === 'function' ? undefined : tokenProblem(token);
   if (problem !== undefined) {

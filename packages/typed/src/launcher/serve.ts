@@ -45,7 +45,7 @@ import {
   withoutErrors,
 } from '@aeron/core/internal';
 import { inspectKeys, securitySettings } from '@aeron/driver/internal';
-import { type Definition, rejectUnknownDeclaration, type Shape } from '@aeron/service-protocol/internal';
+import { checkDeclaration, type Definition, type Shape } from '@aeron/service-protocol/internal';
 import type { ServiceClient } from '../client/open-client.ts';
 import type { GatewayOptions } from '../gateway/config/options.ts';
 import type { MemberCredentials } from '../service/announcer.ts';
@@ -169,7 +169,7 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
  */
 export async function serve<S extends Shape>(service: Definition<S>, options: ServeOptions): Promise<ServedMember<S>> {
   // Reject misspelled options, which could otherwise start a member without its keys or as a single-node cluster.
-  rejectUnknownDeclaration('serve', { ...options }, Object.keys(OPTION_NAMES));
+  checkDeclaration('serve', { ...options }, Object.keys(OPTION_NAMES));
   await checkPatterns(service.rules, options);
   const { self = DEFAULT_ADDRESS, members = [self], gateway = false, credentialsSupplier } = options;
   const sources = sourcesOf(options, self, members);

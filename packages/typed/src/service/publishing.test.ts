@@ -70,7 +70,7 @@ describe('a handler that publishes', () => {
   it.each([
     [['other', 'x'], 'topic is not declared'],
     [['orders', { id: 1 }], 'invalid value'],
-    [['raw', 'x', { id: 'i' }], 'option=id'],
+    [['raw', 'x', { id: 'i' }], 'unknown option: id='],
     [['raw', 'x', { headers: { 'aeron-error': '' } }], 'reserved'],
   ])('fails with the arguments %j', (args, problem) => {
     expect(textOf(start().ann.attempt('misuse', args))).toContain(problem);

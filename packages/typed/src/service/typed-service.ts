@@ -7,6 +7,7 @@ import { directorySettings, type SupportedLevels } from '@aeron/cluster/internal
 import type { AtomicBuffer } from '@aeron/core';
 import { batchCallCount, resolveSettings, settingsTable } from '@aeron/core/internal';
 import {
+  checkDeclaration,
   type Definition,
   decode,
   encode,
@@ -15,7 +16,6 @@ import {
   MAX_LIST_LENGTH,
   MAX_MESSAGE_LENGTH,
   type Rules,
-  rejectUnknownDeclaration,
   schemaHashOf,
   UNDECODED_INPUT,
 } from '@aeron/service-protocol/internal';
@@ -56,7 +56,7 @@ export interface TypedServiceOptions extends MemberCredentials {
  *     export const createService = () => createTypedService(ledger);
  */
 export function createTypedService(service: Definition, options: MemberCredentials = {}): ClusteredService {
-  rejectUnknownDeclaration('createTypedService', options, ['credentialsSupplier']);
+  checkDeclaration('createTypedService', options, ['credentialsSupplier']);
   return serviceOfRules({ ...options, rules: () => service.rules });
 }
 

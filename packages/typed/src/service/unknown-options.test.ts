@@ -20,13 +20,13 @@ const definition = defineService({
   .command('first', v.any(), ({ state }, bounds) => state.orders.first('at', [], bounds));
 
 it.each([
-  ['option=limit', () => defineService({ version: 1, limit: {} } as never)],
-  ['option=migrate', () => defineService({ version: 1, migrate: () => undefined } as never)],
-  ['option=migration', () => definition.upgrade({ version: 2, migration: () => undefined } as never)],
-  ['option=isUnique', () => orders.index('at', ['at'], { isUnique: true } as never)],
+  ['unknown option: limit=', () => defineService({ version: 1, limit: {} } as never)],
+  ['unknown option: migrate=', () => defineService({ version: 1, migrate: () => undefined } as never)],
+  ['unknown option: migration=', () => definition.upgrade({ version: 2, migration: () => undefined } as never)],
+  ['unknown option: isUnique=', () => orders.index('at', ['at'], { isUnique: true } as never)],
   ['options=true', () => orders.index('at', ['at'], true as never)],
   ['unique="true"', () => orders.index('at', ['at'], { unique: 'true' } as never)],
-  ['option=credentials', () => createTypedService(definition, { credentials: 'a' } as never)],
+  ['unknown option: credentials=', () => createTypedService(definition, { credentials: 'a' } as never)],
 ])('a declaration is rejected with %s', (text, declare) => {
   expect(declare).toThrow(expect.objectContaining({ code: 'CONFIGURATION', message: expect.stringContaining(text) }));
 });
@@ -36,7 +36,7 @@ it.each(['emit', 'publish', 'range', 'first'])(
   (name) => {
     const client = new TestService(definition).connect('ann');
     expect(client.attempt(name, {})).toMatchObject({ code: null });
-    expect(textOf(client.attempt(name, { from: 'a' }))).toContain('option=from');
+    expect(textOf(client.attempt(name, { from: 'a' }))).toContain('unknown option: from=');
     expect(textOf(client.attempt(name, 'a'))).toContain('options="a"');
   },
 );

@@ -2,12 +2,11 @@
 /** The tables of the user, and the undo log that makes a command atomic. */
 import { updateCrc32 } from '@aeron/cluster/internal';
 import { AeronError } from '@aeron/core';
-import { mixHashString, mixHashWord, withFields } from '@aeron/core/internal';
+import { mixHashString, mixHashWord, optionsProblem, withFields } from '@aeron/core/internal';
 import {
   type Bounds,
   FrozenCopier,
   type IndexSpec,
-  optionsProblem,
   type TableKey,
   type TableSpecs,
 } from '@aeron/service-protocol/internal';
@@ -243,7 +242,7 @@ class ManagedTable {
       const hint = 'A new index on a non-empty table is built after the migration';
       throw new AeronError('INVALID_ARGUMENT', withFields`the table has no such index: ${details}. ${hint}`);
     }
-    const problem = optionsProblem('a range', bounds, BOUND_NAMES) ?? rangeProblem(index.spec, prefix, bounds);
+    const problem = optionsProblem('options', bounds, BOUND_NAMES) ?? rangeProblem(index.spec, prefix, bounds);
     if (problem !== undefined) {
       throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: ${details} fields=${index.spec.fields.join()}`);
     }

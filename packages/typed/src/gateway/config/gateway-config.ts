@@ -3,9 +3,9 @@
 
 import { randomUUID } from 'node:crypto';
 import { BlockList, isIP } from 'node:net';
-import { ConfigurationError, type MessageText, withFields } from '@aeron/base/internal';
+import { ConfigurationError, Expect, type MessageText, type OptionKinds, withFields } from '@aeron/base/internal';
 import { PORT_MAX } from '@aeron/core/internal';
-import { allowsPlaintext, type Rules, rejectUnknownDeclaration } from '@aeron/service-protocol/internal';
+import { allowsPlaintext, checkDeclaration, type Rules } from '@aeron/service-protocol/internal';
 import { GATEWAY_LIMITS } from './limits.ts';
 import type { GatewayOptions, IdentityProvider } from './options.ts';
 import { describeService, type ServiceDescription } from './service-description.ts';
@@ -45,23 +45,18 @@ export interface GatewayConfig extends Pick<GatewayOptions, 'tls' | 'peersFile' 
 }
 
 type Network = readonly [address: string, prefixLength: number, family: 'ipv4' | 'ipv6'];
-type Kind = readonly [expected: string, accepts: (value: unknown) => boolean];
 
-const isString = (value: unknown): boolean => typeof value === 'string' && value !== '';
-const optional = ([expected, accepts]: Kind): Kind => [expected, (value) => value === undefined || accepts(value)];
-const STRING: Kind = ['a string', isString];
-const STRINGS: Kind = ['a list of strings', (value) => Array.isArray(value) && value.every(isString)];
-const OBJECT: Kind = ['an object', (value) => typeof value === 'object' && value !== null];
+const STRING = Expect.required(Expect.name);
 
-const OPTIONS: Record<keyof GatewayOptions, Kind> = {
-  address: optional(STRING),
-  tls: optional(OBJECT),
-  proxies: optional(STRINGS),
-  origins: optional(STRINGS),
-  peersFile: optional(STRING),
-  provider: optional(OBJECT),
-  revokedFile: optional(STRING),
-  maxConnections: optional(['an integer of at least 4', (value) => Number.isSafeInteger(value) && Number(value) >= 4]),
+const OPTIONS: OptionKinds<GatewayOptions> = {
+  address: Expect.name,
+  tls: Expect.record,
+  proxies: Expect.listOf(Expect.name),
+  origins: Expect.listOf(Expect.name),
+  peersFile: Expect.name,
+  provider: Expect.record,
+  revokedFile: Expect.name,
+  maxConnections: Expect.integer(4),
 };
 
 export const TOKEN_ADVICE =
@@ -75,14 +70,15 @@ export const TOKEN_ADVICE =
  */
 export function resolveGatewayConfig(option: true | string | GatewayOptions, info: MemberInfo): GatewayConfig {
   const options: GatewayOptions = option === true ? {} : typeof option === 'string' ? { address: option } : option;
-  check(OBJECT[1](options), withFields`expected true, host:port or an object: gateway=${option}`);
-  checkOptions('gateway', options, OPTIONS);
+  check(Expect.record.accepts(options), withFields`expected true, host:port or an object: gateway=${option}`);
+  // A misspelled name could otherwise silently disable, for example, revocations.
+  checkDeclaration('gateway', options, OPTIONS);
   const { tls, provider, revokedFile, proxies = [], origins = [], peersFile = info.securityPeersFile } = options;
   const { address = `localhost:${info.defaultPort > PORT_MAX ? 0 : info.defaultPort}` } = options;
   const [, host = '', port] = /^(\[[\da-f:.]+\]|[\w.-]+):(\d{1,5})$/i.exec(address) ?? [];
   check(Number(port) <= PORT_MAX, withFields`the gateway address must be host:port: address=${address}`);
   if (tls !== undefined) {
-    checkOptions('gateway.tls', tls, { certFile: STRING, keyFile: STRING });
+    checkDeclaration('gateway.tls', tls, { certFile: STRING, keyFile: STRING });
     check(!`${tls.certFile}${tls.keyFile}`.includes('-----'), 'gateway.tls must name files, but it contains PEM text');
   }
   if (provider !== undefined) {
@@ -158,11 +154,11 @@ function hasLoopback(network: Network): boolean {
 }
 
 function checkProvider(provider: IdentityProvider): void {
-  checkOptions('gateway.provider', provider, {
+  checkDeclaration('gateway.provider', provider, {
     jwks: STRING,
     issuer: STRING,
     audience: STRING,
-    claim: optional(STRING),
+    claim: Expect.name,
   });
   const { jwks, issuer, audience, claim = 'sub' } = provider;
   for (const [name, value] of Object.entries({ issuer, audience, claim })) {
@@ -191,16 +187,6 @@ function networkOf(text: string): Network {
     withFields`not a possible proxy address: proxy=${text}. Specify the address or the network from which the proxy connects`,
   );
   return [address, prefixLength, family];
-}
-
-/** Checks option names and types. A misspelled name could otherwise silently disable, for example, revocations. */
-function checkOptions(path: string, options: object, kinds: Readonly<Record<string, Kind>>): void {
-  rejectUnknownDeclaration(path, { ...options }, Object.keys(kinds));
-  for (const [name, [expected, accepts]] of Object.entries(kinds)) {
-    const value: unknown = Reflect.get(options, name);
-    // Never print bytes, because a buffer passed in place of a path may be a private key.
-    check(accepts(value), `expected ${expected}: ${path}.${name}=${ArrayBuffer.isView(value) ? 'bytes' : value}`);
-  }
 }
 
 function check(isValid: boolean, problem: MessageText): void {

@@ -31,12 +31,12 @@ it.each([
   [{ provider: { ...provider, audience: '*' } }, 'never matches'],
   [{ provider, address: 'a:80', proxies: ['0.0.0.0'] }, 'not a possible proxy address'],
   [{ provider, proxies: ['10.0.0.0/8'] }, 'listens on loopback'],
-  [{ origins: 'https://a' }, 'a list'],
+  [{ origins: 'https://a' }, 'origins must be an array'],
   [{ provider: { ...provider, jwks: 'http://a/keys' } }, 'over https'],
-  [{ provider: { ...provider, audience: '' } }, 'provider.audience='],
+  [{ provider: { ...provider, audience: '' } }, 'gateway.provider: audience must be a non-empty string'],
   [{ provider, proxies: ['10.0.0.0/33'] }, 'proxy=10.0.0.0/33'],
   [{ revokedFile: 'a' }, 'does not use tokens'],
-  [{ revoked: 'a' }, 'option=revoked'],
+  [{ revoked: 'a' }, 'unknown option: revoked='],
   ['9080', 'host:port'],
 ])('rejects %j', (option, problem) => {
   expect(() => config(option)).toThrow(problem);
