@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import { Backoff, ballotLimitMs } from './backoff.ts';
+import { ballotLimitMs, ElectionBackoff } from './backoff.ts';
 import type { ConsensusSettings } from './member-setup.ts';
 
 /** The timeouts of the first six ballots, each of which expires. */
 function ballotTimeoutsMs(leaderHeartbeatTimeoutMs: number, syncMs: number) {
   const settings = { electionTimeoutMs: 1000, leaderHeartbeatTimeoutMs } as ConsensusSettings;
-  const backoff = new Backoff(settings);
+  const backoff = new ElectionBackoff(settings);
   backoff.onSyncTimed(syncMs);
   const timeoutsMs = Array.from({ length: 6 }, () => {
     const { ballotTimeoutMs } = backoff;

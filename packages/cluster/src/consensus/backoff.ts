@@ -21,7 +21,7 @@ export function ballotLimitMs(
   return Math.max(settings.leaderHeartbeatTimeoutMs, (2 ** MAX_BALLOT_DOUBLINGS + 1) * settings.electionTimeoutMs);
 }
 
-export class Backoff {
+export class ElectionBackoff {
   readonly #settings: ConsensusSettings;
   #syncMs = 0;
   #failureCount = 0;

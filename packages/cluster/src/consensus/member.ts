@@ -7,7 +7,7 @@
 
 import { assert, fail, type MessageText } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../config/versions.ts';
-import { Backoff } from './backoff.ts';
+import { ElectionBackoff } from './backoff.ts';
 import type { ConflictingSuffix } from './compare-with-leader.ts';
 import { type Configuration, initialConfiguration, type Voters, votersOf } from './configuration.ts';
 import { DISK_OK, type DiskLevel } from './disk-levels.ts';
@@ -37,7 +37,7 @@ export class Member {
   readonly peers = new Peers();
   readonly module = new ModuleStatus(this.effects);
   readonly detector: FailureDetector;
-  readonly backoff: Backoff;
+  readonly backoff: ElectionBackoff;
   /** The leadership transfer that the last leader announced, if any. */
   announcedTransfer: { readonly message: LeadershipTransfer; readonly deadlineMs: number } | undefined;
   /** The term in which this member failed to join the live log. */
@@ -68,7 +68,7 @@ export class Member {
       recovered.configuration ?? initialConfiguration(settings.memberIds.map((id) => ({ id, role: 'voter' }))),
     );
     this.detector = new FailureDetector(settings, this.peers);
-    this.backoff = new Backoff(settings);
+    this.backoff = new ElectionBackoff(settings);
     this.#isRejoining = recovered.isRejoining ?? false;
     this.#isFirstCanvass = recovered.hasAwaitedMembers !== true;
   }

@@ -8,7 +8,7 @@
  * @source aeron-driver/NetworkPublication
  */
 import { isTrusted } from '@aeron/codecs/internal';
-import type { AtomicCounter, CycleTime, Int64Cell } from '@aeron/core/internal';
+import { type AtomicCounter, Backoff, type CycleTime, type Int64Cell } from '@aeron/core/internal';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import type { StreamReceivers } from './receiver-liveness.ts';
@@ -67,9 +67,8 @@ export class ConnectionSetup {
   readonly #counters: SenderCounters;
   readonly #connectionTimeoutNs: number;
   readonly #isForPeer: boolean;
-  /**
-   * The current backoff between unsolicited SETUP frames. It applies only if a peer specified the destination address.
-   */
+  readonly #backoffNs = new Backoff(SETUP_INTERVAL_NS, MAX_SETUP_BACKOFF_NS);
+  /** The current interval between unsolicited SETUP frames. It applies only if a peer specified the destination. */
   #setupBackoffNs = 0;
   /** The time and stream position of the last unsolicited SETUP sent while no receiver was known to be joining. */
   #unsolicitedSetupNs = Number.NEGATIVE_INFINITY;
@@ -268,11 +267,11 @@ export class ConnectionSetup {
     if (this.#state.isEndOfStream || now.ns - lastSetupNs <= this.#setupBackoffNs) {
       return false;
     }
-    const intervalNs = Math.max(2 * this.#setupBackoffNs, SETUP_INTERVAL_NS);
-    if (intervalNs === MAX_SETUP_BACKOFF_NS) {
+    const intervalNs = this.#backoffNs.next();
+    if (intervalNs === MAX_SETUP_BACKOFF_NS && this.#setupBackoffNs < intervalNs) {
       this.#counters.unsolicitedSetupsThrottled.increment();
     }
-    this.#setupBackoffNs = Math.min(intervalNs, MAX_SETUP_BACKOFF_NS);
+    this.#setupBackoffNs = intervalNs;
     return true;
   }
 }

@@ -10,7 +10,7 @@
  * Therefore `NAK_FREE_REPLY_COUNT` replies without a NAK count as a receipt.
  */
 import { type LogBuffers, producerPosition, Receipts } from '@aeron/codecs/internal';
-import type { AtomicCounter, CycleTime } from '@aeron/core/internal';
+import { type AtomicCounter, Backoff, type CycleTime } from '@aeron/core/internal';
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import type { ReceiverReport } from '../strategies/flow-control.ts';
 import type { MultiDestination } from './multi-destination.ts';
@@ -117,7 +117,7 @@ class ReceiptRound {
   /** The receivers that have not acknowledged yet. Receivers that connect after the round started are not probed. */
   #receivers: ProbedReceiver[];
   #nextProbeNs = Number.NEGATIVE_INFINITY;
-  #intervalNs = FIRST_PROBE_INTERVAL_NS;
+  readonly #backoffNs = new Backoff(FIRST_PROBE_INTERVAL_NS, MAX_PROBE_INTERVAL_NS);
 
   constructor(position: number, liveness: ReceiverLiveness, destinations: MultiDestination | undefined) {
     this.#destinations = destinations;
@@ -141,8 +141,7 @@ class ReceiptRound {
     const live = this.#receivers.filter(({ idLow, idHigh }) => this.#liveness.contains(idLow, idHigh));
     this.isAbandoned ||= live.length < this.#receivers.length;
     this.#receivers = live;
-    this.#nextProbeNs = nowNs + this.#intervalNs;
-    this.#intervalNs = Math.min(2 * this.#intervalNs, MAX_PROBE_INTERVAL_NS);
+    this.#nextProbeNs = nowNs + this.#backoffNs.next();
     if (sentPosition < this.position) {
       return false;
     }

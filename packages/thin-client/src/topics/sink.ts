@@ -6,7 +6,7 @@
  * Whenever the client is unsure which commands have run, it reacquires the consumer. That fences the commands that are
  * still in flight, and tells the client where to continue. See docs/internals/typed-services.md#consumers.
  */
-import { AeronError, captureAsyncContext, fail, withFields } from '@aeron/base/internal';
+import { AeronError, Backoff, captureAsyncContext, fail, withFields } from '@aeron/base/internal';
 import {
   type Acquired,
   CallError,
@@ -119,8 +119,8 @@ class Sink {
   readonly #consumerRef: { readonly topic: string; readonly consumer: string };
   readonly #instance: number;
   readonly #inContext = captureAsyncContext();
-  /** The delay before the next retry. It is 0 while the sink makes progress. */
-  #backoffMs = 0;
+  /** Undefined while the sink makes progress, so that the first retry is immediate. */
+  #backoffMs: Backoff | undefined;
   /** The error code about which the sink has already warned since it last made progress. */
   #warnedCode: string | undefined;
 
@@ -217,7 +217,7 @@ class Sink {
       if (result?.status === 'rejected') {
         await this.#onError(result.reason, message);
       }
-      this.#backoffMs = 0;
+      this.#backoffMs = undefined;
       this.#warnedCode = undefined;
     }
     return to;
@@ -280,9 +280,9 @@ class Sink {
     }
     let cancel = (): void => undefined;
     const waited = new Promise<void>((resolve) => {
-      cancel = link.after(this.#backoffMs, resolve);
+      cancel = link.after(this.#backoffMs?.next() ?? 0, resolve);
     });
-    this.#backoffMs = Math.min(Math.max(MIN_BACKOFF_MS, 2 * this.#backoffMs), MAX_BACKOFF_MS);
+    this.#backoffMs ??= new Backoff(MIN_BACKOFF_MS, MAX_BACKOFF_MS);
     await untilAborted(waited, signal).finally(cancel);
   }
 
