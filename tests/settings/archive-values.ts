@@ -8,7 +8,7 @@ const EVENTS = {
   'aeron.archive.recording.events.channel': 'aeron:ipc?term-length=64k',
 };
 /** A member rejects retention for the streams of the cluster. */
-const RETENTION = { 'aeron.archive.retention.stream.ids': '1001', 'aeron.archive.retention.interval': '1s' };
+const RETENTION = { 'aeron.archive.retention.stream.ids': '1001' };
 
 export const ARCHIVE_VALUES: Rows = {
   'aeron.archive.dir': PLANNED,
@@ -77,7 +77,6 @@ export const ARCHIVE_VALUES: Rows = {
     ...RETENTION,
     'aeron.archive.retention.max.count': '1',
   }),
-  'aeron.archive.retention.interval': anywhere(['1s']),
   'aeron.archive.retention.dry.run': scripted([true], { ...RETENTION, 'aeron.archive.retention.max.count': '1' }),
 
   // A member has the default SHARED, and a standalone archive has DEDICATED.

@@ -102,7 +102,6 @@ export const CLUSTER_VALUES: Rows = {
   serviceJoinTimeoutNs: simulated(['5s']),
   'aeron.cluster.max.sessions': scripted([4, 10000]),
   'aeron.cluster.peer.max.sessions': scripted([4]),
-  'aeron.cluster.peer.max.assembly.bytes': scripted([0, '8k']),
   'aeron.cluster.session.timeout': simulated(['4s', '60s']),
   'aeron.cluster.session.blocked.timeout': scripted([0, '20s']),
   'aeron.cluster.ingress.fragment.limit': scripted([1, 50]),

@@ -95,6 +95,9 @@ export class SettingsRun {
     const client = await cluster.connect(clientOptions(drawn, 'clients'));
     await this.#ask(client);
     await checkStreams(drawn, this.#streamEnd(0), this.#streamEnd(1), (condition) => cluster.until(condition));
+    if ('aeron.archive.retention.stream.ids' in drawn) {
+      await cluster.advance(60_000); // until the first retention pass
+    }
     this.#expectNoError(() => true);
 
     const leader = await cluster.awaitLeader();

@@ -301,13 +301,14 @@ it('a copy that follows an active recording gets the times of what is old, and o
 });
 
 it('an archive reports once that its age limit does not reach the last segment of a slow stream', async () => {
-  const { fixture, client, publish, notices } = await open({ retentionMaxAgeNs: '3s', retentionIntervalNs: '1s' });
+  const { fixture, client, publish, notices } = await open({ retentionMaxAgeNs: '180s' });
   const recorded = await fixture.settle(client.addRecordedPublication(ORDERS, 1001));
   await publish(client, recorded, 'personal data');
-  await fixture.advance(8000, 20);
+  await fixture.advance(480_000, 100);
   expect(notices.filter((text) => text.includes('retention'))).toEqual([
     expect.stringContaining('cannot delete expired data'),
   ]);
   recorded.publication.close();
+  await fixture.advance(240_000, 100);
   await fixture.poll(async () => (await client.listRecording(0)) === undefined);
 });

@@ -258,8 +258,11 @@ it('the consensus channel assembles the long messages of an unknown peer one aft
     expect(rejections(member, 'CONSENSUS_ASSEMBLY')).toBeGreaterThan(0);
   }));
 
-it('long messages beyond the limit for assembly all arrive, one after the other', () =>
-  onMember({ 'aeron.cluster.peer.max.assembly.bytes': '4k' }, async ({ cluster, member }) => {
+it('long messages beyond the limit for assembly all arrive, one after the other', () => {
+  // Exceeding the real limit would take several messages of 16 MiB.
+  const { perPeer } = LIMITS.INGRESS_ASSEMBLY;
+  Object.assign(LIMITS.INGRESS_ASSEMBLY, { perPeer: 4096 });
+  return onMember({}, async ({ cluster, member }) => {
     const clients = await Promise.all([1, 2, 3].map(() => cluster.connect()));
     const responses = clients.map((client) => new Promise((resolve) => client.on('message', resolve)));
     for (const client of clients) {
@@ -267,7 +270,8 @@ it('long messages beyond the limit for assembly all arrive, one after the other'
     }
     await Promise.all(responses);
     expect(rejections(member, 'INGRESS_ASSEMBLY')).toBe(3);
-  }));
+  }).finally(() => Object.assign(LIMITS.INGRESS_ASSEMBLY, { perPeer }));
+});
 
 it('a message without an end is dropped when it is longer than its term allows', () =>
   onMember({}, async ({ cluster }) => {

@@ -159,12 +159,6 @@ export const retentionSettings = settingsTable(
       property: 'aeron.archive.retention.stream.ids',
       doc: 'Streams to which the retention limits apply. Recordings of other streams are neither deleted nor counted. Unset: all streams.',
     }),
-    retentionIntervalNs: duration({
-      property: 'aeron.archive.retention.interval',
-      default: '60s',
-      min: '1s',
-      doc: 'Interval between retention checks.',
-    }),
     retentionDryRun: boolean({
       property: 'aeron.archive.retention.dry.run',
       default: false,

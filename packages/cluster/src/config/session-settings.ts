@@ -9,7 +9,6 @@ import {
   ignored,
   integer,
   settingsTable,
-  size,
   text,
 } from '@aeron/core/internal';
 
@@ -28,11 +27,6 @@ export const sessionSettings = settingsTable(
       property: 'aeron.cluster.peer.max.sessions',
       min: 1,
       doc: 'Maximum number of sessions per client key, or per address without keys. Default: the minimum of 90 and 90% of maxConcurrentSessions, or 100% for 127.0.0.1 and ::1.',
-    }),
-    peerMaxAssemblyBytes: size({
-      property: 'aeron.cluster.peer.max.assembly.bytes',
-      default: '32m',
-      doc: "Maximum memory for reassembling large messages, per client key or address. Above this limit, that client's messages are reassembled one at a time.",
     }),
     sessionTimeoutNs: duration({
       property: 'aeron.cluster.session.timeout',

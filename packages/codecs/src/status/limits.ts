@@ -212,11 +212,8 @@ export const LIMITS = {
   INGRESS_ASSEMBLY: {
     owner: 'module',
     resource: 'bytes of incomplete messages',
-    perPeer: { setting: 'aeron.cluster.peer.max.assembly.bytes' },
-    allPeers: {
-      setting: 'aeron.cluster.peer.max.assembly.bytes',
-      fallback: 'the maximum of 1/4 of the heap and this setting plus 32m',
-    },
+    perPeer: 32 * 1024 * 1024,
+    allPeers: { fallback: 'the maximum of 1/4 of the heap and 64m' },
     doc: "The peer's messages are assembled one at a time. A message that is too large for its term length closes its image. At the limit for all peers, the member closes the image with the largest buffer of the peer that uses the most memory.",
   },
   CONSENSUS_ASSEMBLY: {

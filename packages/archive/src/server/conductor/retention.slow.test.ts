@@ -9,7 +9,9 @@ import type { ArchiveOptions } from '../archive-options.ts';
 
 const SEGMENT_LENGTH = 256 * 1024;
 const ARCHIVE_DIRECTORY = '/data/archive';
-const INTERVAL_MS = 1000;
+/** The time between two retention passes. */
+const INTERVAL_MS = 60_000;
+const STEP_MS = 100;
 const YEAR_MS = 365 * 86_400_000;
 /** A recording with four segments. */
 const MESSAGES = 2000;
@@ -19,7 +21,6 @@ async function open(options: ArchiveOptions) {
   const notices: string[] = [];
   const fixture = await ArchiveFixture.open({
     segmentFileLength: SEGMENT_LENGTH,
-    retentionIntervalNs: '1s',
     logger: testLogger((_, { code, message }) => code.startsWith('RETENTION') && notices.push(message)),
     ...options,
   });
@@ -33,17 +34,21 @@ describe('an archive with limits', () => {
   it('deletes the oldest segments, and what remains can be replayed', async () => {
     const { fixture, client, notices, segmentNames } = await open({ retentionMaxBytes: 2 * SEGMENT_LENGTH });
     const { recordingId } = await recordStream(fixture, client, { messageCount: MESSAGES });
-    await fixture.until(() => segmentNames().length === 2);
+    await fixture.until(() => segmentNames().length === 2, 2 * INTERVAL_MS, STEP_MS);
     expect(segmentNames()).toEqual(ALL.slice(2));
     const start = await client.requestOk('StartPositionRequest', { recordingId });
     expect(start).toBe(2 * SEGMENT_LENGTH);
     const messages = await replayMessages(fixture, client, recordingId, start);
     expect(messages.slice(1)).toEqual(messagesFrom(MESSAGES - messages.length + 1, messages.length - 1));
     expect(notices).toEqual([expect.stringMatching(/^retention deleted: recordingId=0 part=before position 524288 /)]);
-    await fixture.throughout(3 * INTERVAL_MS, () => {
-      expect(segmentNames()).toHaveLength(2);
-      expect(fixture.errors).toEqual([]);
-    });
+    await fixture.throughout(
+      3 * INTERVAL_MS,
+      () => {
+        expect(segmentNames()).toHaveLength(2);
+        expect(fixture.errors).toEqual([]);
+      },
+      STEP_MS,
+    );
   });
 
   it('deletes whole recordings by number, and only those of the given streams', async () => {
@@ -51,8 +56,12 @@ describe('an archive with limits', () => {
     for (const streamId of [6, 7, 7, 6]) {
       await recordStream(fixture, client, { messageCount: 1, streamId });
     }
-    await fixture.until(() => segmentNames().length < 4);
-    await fixture.throughout(3 * INTERVAL_MS, () => expect(segmentNames()).toEqual(['0-0.rec', '2-0.rec', '3-0.rec']));
+    await fixture.until(() => segmentNames().length < 4, 2 * INTERVAL_MS, STEP_MS);
+    await fixture.throughout(
+      3 * INTERVAL_MS,
+      () => expect(segmentNames()).toEqual(['0-0.rec', '2-0.rec', '3-0.rec']),
+      STEP_MS,
+    );
   });
 
   it('keeps what is being replayed until that has ended', async () => {
@@ -67,27 +76,27 @@ describe('an archive with limits', () => {
       replayToken: -1n,
       replayChannel: 'aeron:ipc',
     });
-    await fixture.until(() => notices.length > 0);
+    await fixture.until(() => notices.length > 0, 2 * INTERVAL_MS, STEP_MS);
     expect(notices[0]).toMatch(/^retention failed to delete, will retry: recordingId=0 part=all .*active replay/);
     expect(segmentNames()).toEqual(ALL);
     await client.requestOk('StopReplayRequest', { replaySessionId });
     subscription.close();
-    await fixture.until(() => segmentNames().length === 0);
+    await fixture.until(() => segmentNames().length === 0, 2 * INTERVAL_MS, STEP_MS);
   });
 
   it.each([
     ['ahead', YEAR_MS],
     ['behind', -YEAR_MS],
   ])('keeps data for its retention period, although the clock is a year %s for a while', async (_, stepMs) => {
-    const { fixture, client, segmentNames } = await open({ retentionMaxAgeNs: '10s' });
+    const { fixture, client, segmentNames } = await open({ retentionMaxAgeNs: '600s' });
     const { host } = fixture.platform().process;
     await recordStream(fixture, client, { messageCount: 1, streamId: 6 });
     host.setClockBy(stepMs);
     await recordStream(fixture, client, { messageCount: 1, streamId: 7 });
-    await fixture.advance(3 * INTERVAL_MS);
+    await fixture.advance(3 * INTERVAL_MS, STEP_MS);
     host.setClockBy(-stepMs);
-    await fixture.throughout(3 * INTERVAL_MS, () => expect(segmentNames()).toEqual(['0-0.rec', '1-0.rec']));
-    await fixture.until(() => segmentNames().length === 0, 7 * INTERVAL_MS);
+    await fixture.throughout(3 * INTERVAL_MS, () => expect(segmentNames()).toEqual(['0-0.rec', '1-0.rec']), STEP_MS);
+    await fixture.until(() => segmentNames().length === 0, 7 * INTERVAL_MS, STEP_MS);
   });
 
   it.each(['is corrected while the archive runs', 'is corrected at the next start', 'was right'])(
@@ -97,22 +106,22 @@ describe('an archive with limits', () => {
       const restart = async (stepMs: number): Promise<void> => {
         await fixture.stopArchive();
         fixture.host.setClockBy(stepMs);
-        await fixture.advance(3 * INTERVAL_MS, 10); // for the heartbeat of the driver
+        await fixture.advance(3000, 10); // for the heartbeat of the driver
         await fixture.startArchive();
       };
       await recordStream(fixture, client, { messageCount: 1, streamId: 6 });
-      await fixture.advance(2 * INTERVAL_MS, 10); // A start would write unsynced data again, and so make it new.
+      await fixture.advance(2000, 10); // A start would write unsynced data again, and so make it new.
       await restart(YEAR_MS);
       await recordStream(fixture, await RawArchiveClient.connect(fixture), { messageCount: 1, streamId: 7 });
-      await fixture.advance(2 * INTERVAL_MS, 10);
+      await fixture.advance(2 * INTERVAL_MS, STEP_MS);
       expect(notices).toEqual([
         expect.stringMatching(/age-based retention is suspended for one hour .* gapMs=315360\d{5}\./),
       ]);
       await restart(outcome.includes('next start') ? -YEAR_MS : 0);
-      await fixture.advance(2 * INTERVAL_MS, 10);
+      await fixture.advance(2 * INTERVAL_MS, STEP_MS);
       fixture.host.setClockBy(outcome.includes('runs') ? -YEAR_MS : 0);
-      await fixture.throughout(3500 * INTERVAL_MS, () => expect(segmentNames()).toHaveLength(2), INTERVAL_MS);
-      await fixture.advance(200 * INTERVAL_MS, INTERVAL_MS);
+      await fixture.throughout(57 * INTERVAL_MS, () => expect(segmentNames()).toHaveLength(2), 1000);
+      await fixture.advance(4 * INTERVAL_MS, 1000);
       expect(segmentNames()).toEqual(outcome === 'was right' ? ['1-0.rec'] : ['0-0.rec', '1-0.rec']);
     },
   );
@@ -120,17 +129,17 @@ describe('an archive with limits', () => {
   it('keeps what it has recorded during one start with a clock that is a year behind', async () => {
     const { fixture, client, segmentNames } = await open({ retentionMaxAgeNs: '7d' });
     const restart = async (stepMs: number): Promise<void> => {
-      await fixture.advance(2 * INTERVAL_MS, 10); // A start would write unsynced data again, and so make it new.
+      await fixture.advance(2000, 10); // A start would write unsynced data again, and so make it new.
       await fixture.stopArchive();
       fixture.host.setClockBy(stepMs);
-      await fixture.advance(3 * INTERVAL_MS, 10); // for the heartbeat of the driver
+      await fixture.advance(3000, 10); // for the heartbeat of the driver
       await fixture.startArchive();
     };
     await recordStream(fixture, client, { messageCount: 1, streamId: 6 });
     await restart(-YEAR_MS);
     await recordStream(fixture, await RawArchiveClient.connect(fixture), { messageCount: 1, streamId: 7 });
     await restart(YEAR_MS);
-    await fixture.advance(3700 * INTERVAL_MS, INTERVAL_MS);
+    await fixture.advance(62 * INTERVAL_MS, 1000);
     expect(segmentNames()).toEqual(['0-0.rec', '1-0.rec']);
   });
 
@@ -139,7 +148,7 @@ describe('an archive with limits', () => {
     for (const [recordingId, eachMs] of [0, stepMs, -stepMs].entries()) {
       fixture.host.setClockBy(eachMs);
       await recordStream(fixture, client, { messageCount: 1, streamId: 6 + recordingId });
-      await fixture.advance(3 * INTERVAL_MS, 10);
+      await fixture.advance(3 * INTERVAL_MS, STEP_MS);
       expect(segmentNames()).toEqual([`${recordingId}-0.rec`]);
     }
   });
@@ -147,11 +156,15 @@ describe('an archive with limits', () => {
   it('only reports what it would delete in a dry run', async () => {
     const { fixture, client, notices, segmentNames } = await open({ retentionMaxAgeNs: '1ms', retentionDryRun: true });
     await recordStream(fixture, client, { messageCount: MESSAGES });
-    await fixture.until(() => notices.length > 0);
-    await fixture.throughout(3 * INTERVAL_MS, () => {
-      expect(notices).toEqual([expect.stringMatching(/^retention would delete: recordingId=0 part=all bytes=\d+$/)]);
-      expect(segmentNames()).toEqual(ALL);
-    });
+    await fixture.until(() => notices.length > 0, 2 * INTERVAL_MS, STEP_MS);
+    await fixture.throughout(
+      3 * INTERVAL_MS,
+      () => {
+        expect(notices).toEqual([expect.stringMatching(/^retention would delete: recordingId=0 part=all bytes=\d+$/)]);
+        expect(segmentNames()).toEqual(ALL);
+      },
+      STEP_MS,
+    );
   });
 });
 

@@ -34,6 +34,7 @@ import { subjectOf, toOwnedResource } from '../rules/permissions.ts';
 import { actionIdsOf } from './request-permissions.ts';
 import type { ServerOperations } from './server-operations.ts';
 
+const RETENTION_INTERVAL_NS = 60_000_000_000;
 const result = new RetentionResultFlyweight();
 
 interface RetentionRules extends RetentionLimits {
@@ -169,8 +170,7 @@ export class Retention implements Session {
 
   /** Runs one step. The first pass is delayed by one interval, so that an operator can still correct wrong limits. */
   doWork(nowNs: number): number {
-    const { retentionIntervalNs } = this.#archive.dependencies.config;
-    this.#nextNs ??= nowNs + retentionIntervalNs;
+    this.#nextNs ??= nowNs + RETENTION_INTERVAL_NS;
     if (this.#pass === undefined && nowNs < this.#nextNs) {
       return 0;
     }
@@ -196,7 +196,7 @@ export class Retention implements Session {
       this.#archive.dependencies.onError(toError(error));
     }
     this.#pass = undefined;
-    this.#nextNs = nowNs + retentionIntervalNs;
+    this.#nextNs = nowNs + RETENTION_INTERVAL_NS;
     return 1;
   }
 

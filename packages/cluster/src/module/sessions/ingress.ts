@@ -9,7 +9,7 @@ import { losslessChannel } from '@aeron/archive/internal';
 import type { Header, Image, Subscription } from '@aeron/client';
 import { addSubscription, defaultPrincipal, PeerReader, type PendingResource } from '@aeron/client/internal';
 import { ALLOW_ALL, ALLOW_ALL_AUTHENTICATOR, ControlledAction } from '@aeron/client/low-level';
-import { ChannelUri, keyRoleOf, PeerQuotas } from '@aeron/codecs/internal';
+import { ChannelUri, keyRoleOf, LIMITS, PeerQuotas } from '@aeron/codecs/internal';
 import {
   type AdminRequestFlyweight,
   AdminRequestType,
@@ -76,12 +76,11 @@ export class Ingress {
   open(isLeader: boolean): void {
     this.close();
     const { aeron, config, counters, onError } = this.#dependencies;
-    const each = config.peerMaxAssemblyBytes;
-    const all = Math.max(aeron.platform.host.heapBytes / 4, each + MAX_BUFFER_BYTES);
+    const allPeers = Math.max(aeron.platform.host.heapBytes / 4, LIMITS.INGRESS_ASSEMBLY.perPeer + MAX_BUFFER_BYTES);
     for (const channel of ingressChannels(config, isLeader)) {
       const reader = new PeerReader(
         (buffer, offset, length, header) => this.#requests.onMessage(buffer, offset, length, header),
-        new PeerQuotas('INGRESS_ASSEMBLY', counters.limits.INGRESS_ASSEMBLY, { perPeer: each, allPeers: all }),
+        new PeerQuotas('INGRESS_ASSEMBLY', counters.limits.INGRESS_ASSEMBLY, { allPeers }),
         onError,
       );
       const unavailableImageHandler = (image: Image): void => this.#requests.onIngressLost(image.correlationId);
