@@ -46,7 +46,8 @@ import { BackupSession } from './backup-session.ts';
 
 /**
  * Copies the snapshots and the committed log of a cluster, and follows the log. It does not vote and runs no service.
- * It needs a media driver and an archive on its own machine.
+ * It needs a media driver and an archive on its own machine. Unless you need Java Aeron's format, prefer the restore
+ * points of `cluster-tool backup`.
  *
  * @source aeron-cluster/ClusterBackup
  */
