@@ -172,7 +172,8 @@ it('a torn frame fails a strict start, and is truncated and counted by a normal 
   await open();
   const { recordingId } = await record(1);
   const file = fixture.platform().files.open(`${ARCHIVE_DIRECTORY}/0-0.rec`, 'read-write');
-  fixture.platform().files.deleteFile(`${ARCHIVE_DIRECTORY}/0-${SEGMENT_LENGTH}.rec`); // it follows a complete write only
+  // The next segment exists only after a complete write.
+  fixture.platform().files.deleteFile(`${ARCHIVE_DIRECTORY}/0-${SEGMENT_LENGTH}.rec`);
   file.truncate(SEGMENT_LENGTH - 512);
   file.truncate(SEGMENT_LENGTH);
   await expect(restart({ strictRecovery: true })).rejects.toThrow('recording is corrupt: recordingId=0 position=64512');
