@@ -9,7 +9,7 @@ import type { Options } from '../options.ts';
 import { namedValue } from '../workloads/workload.ts';
 import { BASELINE_PATH, type Counts, compare } from './baseline.ts';
 import { countCalls, countStart } from './instructions.ts';
-import { type CallKind, LOADS } from './loads.ts';
+import { type CallKind, callCountIn, LOADS } from './loads.ts';
 import { EXCLUDED } from './profile.ts';
 
 const INSTRUCTION_KINDS = [...Object.keys(LOADS), 'start'];
@@ -78,7 +78,7 @@ function reportStart(): number {
 /** @returns the instructions for each call. */
 function reportCalls(kind: CallKind, isProfiled: boolean): number {
   const profile = countCalls(kind);
-  const callCount = LOADS[kind].callsPerMs * LOADS[kind].windowMs;
+  const callCount = callCountIn(LOADS[kind], LOADS[kind].windowMs);
   const excluded = EXCLUDED.map((part) => `${part} ${shown(profile[part] / callCount)}`).join(', ');
   console.log(`${kind}: ${shown(profile.counted / callCount)} instructions for each call (left out: ${excluded})`);
   for (const [name, cost] of isProfiled ? [...profile.functions].sort(([, a], [, b]) => b - a) : []) {

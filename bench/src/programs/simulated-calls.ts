@@ -10,7 +10,7 @@ import { topicService } from '@aeron/topics';
 import { defineService, table } from '@aeron/typed';
 import { simulateService } from '@aeron/typed/testing';
 import * as v from 'valibot';
-import { type CallKind, LOADS } from '../counts/loads.ts';
+import { type CallKind, callCountIn, LOADS } from '../counts/loads.ts';
 import { text } from './arguments.ts';
 import { createService } from './cluster-service.ts';
 
@@ -49,13 +49,16 @@ function counted(response: Promise<unknown>): boolean {
   return true;
 }
 
+const runRaw = (kind: CallKind) =>
+  simulate({ ...SIMULATION, service: createService }, async (cluster) => {
+    const client = await cluster.connect();
+    client.on('message', countResponse);
+    await measure(kind, cluster, (message) => client.offer(message) > 0);
+  });
+
 const RUNS = {
-  raw: () =>
-    simulate({ ...SIMULATION, service: createService }, async (cluster) => {
-      const client = await cluster.connect();
-      client.on('message', countResponse);
-      await measure('raw', cluster, (message) => client.offer(message) > 0);
-    }),
+  raw: () => runRaw('raw'),
+  lone: () => runRaw('lone'),
   typed: () =>
     simulateService({ ...SIMULATION, service: echo }, async ({ cluster, connect }) => {
       const client = await connect();
@@ -85,12 +88,14 @@ async function measure(
   cluster: SimulatedCluster,
   call: (message: Uint8Array<ArrayBuffer>) => boolean,
 ): Promise<void> {
-  const { length, callsPerMs, warmUpMs, windowMs } = LOADS[kind];
+  const load = LOADS[kind];
+  const { length, batchSize, intervalMs, warmUpMs, windowMs } = load;
   const message = Uint8Array.from({ length }, (_, index) => index);
   let callCount = 0;
   const callFor = async (durationMs: number): Promise<void> => {
-    for (const endCallCount = callCount + durationMs * callsPerMs; callCount < endCallCount; await cluster.advance(1)) {
-      for (let left = callsPerMs; left > 0 && callCount < endCallCount && call(message); left--) {
+    const endCallCount = callCount + callCountIn(load, durationMs);
+    for (; callCount < endCallCount; await cluster.advance(intervalMs)) {
+      for (let left = batchSize; left > 0 && callCount < endCallCount && call(message); left--) {
         callCount++;
       }
     }
@@ -105,7 +110,7 @@ async function measure(
   endCount();
   // A count must not fall because calls were lost, or are still pending.
   const waitingCount = callCount - responseCount;
-  if (waitingCount > callsPerMs * MAX_CALL_MS) {
+  if (waitingCount > callCountIn(load, MAX_CALL_MS)) {
     throw new Error(`the members fall behind the calls: waitingCount=${waitingCount}`);
   }
 }
