@@ -263,7 +263,11 @@ export class Catalog {
    * is assumed to be fully durable.
    */
   durablePosition(recordingId: number): number {
-    const { startPosition = 0, stopPosition = 0 } = this.describe(recordingId) ?? {};
+    const entry = this.#entryOf(recordingId);
+    if (entry === undefined) {
+      return 0;
+    }
+    const { startPosition, stopPosition } = this.#positionsOf(entry);
     return Math.max(startPosition, this.recoveryMark(recordingId)?.durablePosition ?? stopPosition);
   }
 
@@ -278,16 +282,16 @@ export class Catalog {
     if (entry === undefined) {
       return;
     }
-    const descriptor = this.#read(entry);
-    const isActive = descriptor.stopPosition === NULL_POSITION;
-    const durablePosition = isActive ? position : Math.min(position, descriptor.stopPosition);
+    const { stopPosition } = this.#positionsOf(entry);
+    const isActive = stopPosition === NULL_POSITION;
+    const durablePosition = isActive ? position : Math.min(position, stopPosition);
     const commitRecord = this.commitRecords.get(recordingId);
     const mark = { durablePosition, boot, generation: commitRecord?.generation ?? 0 };
     if (!isActive && commitRecord !== undefined && durablePosition > commitRecord.durablePosition) {
       // Write the position to the commit file too, because the recorder no longer does so after the stop. Otherwise a
       // power failure could lose the position. Recovery would then mistake corrupt frames for unsynced ones, and
       // truncate them.
-      this.#write(entry, descriptor, 'later', commitRecord, mark);
+      this.#write(entry, this.#read(entry), 'later', commitRecord, mark);
     } else {
       const apply = (content: AtomicBuffer): void => writeRecoveryMark(content, entry, mark);
       this.#file.change(entry.offset, ENTRY_HEADER_LENGTH, apply, 'never');
@@ -351,6 +355,13 @@ export class Catalog {
 
   #read({ recordingId, offset }: CatalogEntry): RecordingDescriptor {
     return Object.assign(readEntry(this.#file.content, offset), this.#unwrittenStops.get(recordingId));
+  }
+
+  /** Like `#read`, but it decodes no strings, because each checkpoint of a recording calls it. */
+  #positionsOf({ recordingId, offset }: CatalogEntry): { startPosition: number; stopPosition: number } {
+    const fields = descriptorFlyweight.wrapWithoutHeader(this.#file.content, offset + ENTRY_HEADER_LENGTH);
+    const stopPosition = this.#unwrittenStops.get(recordingId)?.stopPosition ?? fields.stopPosition;
+    return { startPosition: fields.startPosition, stopPosition };
   }
 
   /** Stores an entry that is new or has changed. */

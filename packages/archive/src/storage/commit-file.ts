@@ -30,9 +30,13 @@ export const SECTOR_LENGTH = 512;
 /** The offset of the first commit record: a new disk block, so that writing a sync marker never touches a record. */
 export const COMMIT_RECORDS_OFFSET = 4096;
 
-/** A reused buffer for checksums of short lines. Allocating one per commit would cost more than the checksum. */
+/** A reused buffer for the JSON of a sync marker. */
 const shortBuffer = AtomicBuffer.allocate(128);
 const encoder = new TextEncoder();
+const POSITION_KEY = encoder.encode('{"position":');
+const EPOCH_KEY = encoder.encode(',"epoch":');
+const BOOT_KEY = encoder.encode(',"boot":');
+const [LINE_FEED, SPACE, MINUS, ZERO, CLOSING_BRACE] = [0x0a, 0x20, 0x2d, 0x30, 0x7d];
 
 /**
  * The position up to which the recorder has synced an active recording. The marker is written before any client learns
@@ -133,12 +137,46 @@ export function encodeCommitRecord(record: CommitRecord): Uint8Array {
  * that one flipped bit does not destroy it.
  */
 export function putSyncMarker(head: Uint8Array, { position, epoch, boot }: SyncMarker): Uint8Array {
-  // Inlines the JSON encoding of `SYNC_MARKER` for speed, because this runs on every commit.
-  const line = encodeLine(`{"position":${position},"epoch":${epoch},"boot":${boot}}`);
-  head.set(FORMAT_HEADERS);
-  const start = FORMAT_HEADERS.length;
-  const end = start + encoder.encodeInto(line, head.subarray(start)).written;
+  // This gives the same bytes as `encodeLine`, but builds no strings, because it runs on every commit.
+  const json = shortBuffer.bytes;
+  let length = putDecimal(json, putText(json, 0, POSITION_KEY), position);
+  length = putDecimal(json, putText(json, length, EPOCH_KEY), epoch);
+  length = putDecimal(json, putText(json, length, BOOT_KEY), boot);
+  json[length++] = CLOSING_BRACE;
+
+  const start = putText(head, 0, FORMAT_HEADERS);
+  head[start] = LINE_FEED;
+  let end = putDecimal(head, start + 1, crc32c(shortBuffer, 0, length) >>> 0);
+  head[end++] = SPACE;
+  for (let i = 0; i < length; i++) {
+    head[end++] = json[i] as number;
+  }
+  head[end++] = LINE_FEED;
   return head.copyWithin(end, start, end).fill(0, 2 * end - start, SECTOR_LENGTH);
+}
+
+/** @returns the offset after the text. */
+function putText(target: Uint8Array, offset: number, text: Uint8Array): number {
+  target.set(text, offset);
+  return offset + text.length;
+}
+
+/** Writes a safe integer in ASCII. @returns the offset after it. */
+function putDecimal(target: Uint8Array, offset: number, value: number): number {
+  let end = offset + 1;
+  if (value < 0) {
+    target[offset] = MINUS;
+    return putDecimal(target, end, -value);
+  }
+  for (let limit = 10; limit <= value; limit *= 10) {
+    end++;
+  }
+  for (let index = end - 1, rest = value; index >= offset; index--) {
+    const quotient = Math.floor(rest / 10);
+    target[index] = ZERO + (rest - 10 * quotient);
+    rest = quotient;
+  }
+  return end;
 }
 
 /**
@@ -173,10 +211,6 @@ function encodeLine(json: string): string {
 }
 
 function computeChecksum(json: string): number {
-  const { read, written } = encoder.encodeInto(json, shortBuffer.bytes);
-  if (read === json.length) {
-    return crc32c(shortBuffer, 0, written) >>> 0;
-  }
   const buffer = new AtomicBuffer(Buffer.from(json));
   return crc32c(buffer, 0, buffer.capacity) >>> 0;
 }
