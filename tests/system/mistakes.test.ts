@@ -130,7 +130,7 @@ describe('channels and streams', () => {
     const noPort = await rejection(aeron.addPublication('aeron:udp?endpoint=localhost', 1));
     expect(noPort).toContain('address:port is required');
     const noName = await rejection(aeron.addPublication('aeron:udp?endpoint=no-such-host.invalid:20304', 1));
-    expect(noName).toContain('Unable to resolve host: unresolved - endpoint=no-such-host.invalid:20304');
+    expect(noName).toContain('Unable to resolve host (unknown host): unresolved - endpoint=no-such-host.invalid:20304');
   });
 
   mistake('a multicast address that is even, or no interface for it', async () => {

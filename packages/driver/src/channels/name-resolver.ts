@@ -43,7 +43,7 @@ export function unresolvedProblem(
   text: string,
   { name }: Pick<NameResolver, 'name'>,
 ): MessageText {
-  return withFields`Unable to resolve host: unresolved - ${parameter}=${text}, name-resolver=${name}`;
+  return withFields`Unable to resolve host (unknown host): unresolved - ${parameter}=${text}, name-resolver=${name}`;
 }
 
 /** A resolver that must be polled. */

@@ -198,7 +198,7 @@ describe('bootstrap neighbors', () => {
     gossip.start('ann');
     gossip.run(9 * S);
     expect(bob.errors.map(({ message }) => message)).toEqual([
-      `Unable to resolve host: unresolved - endpoint=nowhere:${GOSSIP_PORT}, name-resolver=default`,
+      `Unable to resolve host (unknown host): unresolved - endpoint=nowhere:${GOSSIP_PORT}, name-resolver=default`,
     ]);
     gossip.run(5 * S);
     expect(bob.errors).toHaveLength(2);
