@@ -7,6 +7,7 @@ import { variants } from '../../support/variants.ts';
 import { Consumer, Producer } from './traffic.ts';
 import { DIRECTORY, type UdpNode, UdpWorld } from './udp-world.ts';
 
+const A = '10.0.0.1';
 const B = '10.0.0.2';
 const SLOW_MS = 3000;
 
@@ -110,6 +111,41 @@ describe('a path that drops long datagrams', () => {
     const producer = new Producer(world.addExclusivePublication(a, `${channel}|mtu=${advised}`));
     const consumer = new Consumer(subscription);
     world.until('the messages', () => producer.offer(1) >= 0 && consumer.poll() >= 0 && consumer.next > 20);
+  });
+
+  it('is not blamed if the NAKs do not reach the sender', async () => {
+    const { world, a, b } = await start();
+    const channel = `aeron:udp?endpoint=${B}:40001`;
+    world.addSubscription(b, channel);
+    const publication = world.addPublication(a, channel);
+    world.until('the connection', () => publication.isConnected);
+    let lostCount = 0;
+    world.world.network.filters.push(
+      ({ targetAddress, content }) => targetAddress !== B || (content.length > 1000 && lostCount++ === 0),
+    );
+    publication.offer(new Uint8Array(1000));
+    world.elapse(13_000);
+    expect([...a.errors, ...b.errors]).toEqual([]);
+    expect(findingsOf(world, b)).toMatchObject([{ code: 'GAP_OPEN' }]);
+  });
+
+  it('is not blamed if a subscriber in a group stops reading', async () => {
+    const { world, a, b } = await start();
+    const publication = world.addExclusivePublication(
+      a,
+      `aeron:udp?control-mode=dynamic|control=${A}:40000|term-length=64k|fc=max`,
+    );
+    const [fast, stalled] = [40001, 40002].map((port) =>
+      world.addSubscription(b, `aeron:udp?control=${A}:40000|endpoint=${B}:${port}`),
+    );
+    world.until('the images', () => fast?.isConnected === true && stalled?.isConnected === true);
+    world.until('a full term', () => {
+      fast?.poll(() => undefined, 10);
+      publication.offer(new Uint8Array(1160));
+      return publication.position === 64 * 1024;
+    });
+    world.elapse(13_000, () => fast?.poll(() => undefined, 10));
+    expect([...a.errors, ...b.errors]).toEqual([]);
   });
 
   it('is not blamed for an outage, or for heavy loss @weekly', async () => {

@@ -360,12 +360,15 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 }
 
-// How long a gap must stay open, while packets keep arriving, before it counts as stuck.
-
+/** How long a gap must stay open, while packets keep arriving, before it counts as stuck. */
 const STUCK_GAP_NS = 3_000_000_000;
 /** The inactivity after which a gap does not count as stuck, because total packet loss is a different fault. */
 const SENDER_IDLE_NS = 1_500_000_000;
 
+/**
+ * Detects a path that drops large datagrams. A gap also stays open if the NAKs do not reach the sender, so the warning
+ * needs a reply to a round-trip measurement, which proves that small datagrams pass in both directions.
+ */
 class GapWatch {
   readonly #image: PublicationImageFields;
   readonly #onError: ErrorHandler;
@@ -374,6 +377,8 @@ class GapWatch {
   #lastPacketTimeNs = 0;
   #lastContactNs = 0;
   #stuckAtNs = 0;
+  /** The state's `rttChangeNumber` when `#stuckAtNs` was set. */
+  #rttChangeNumber = 0;
 
   constructor(image: PublicationImageFields, onError: ErrorHandler) {
     this.#image = image;
@@ -390,10 +395,16 @@ class GapWatch {
     if (isSenderIdle || !flow.hasGap || !flow.hasSubscribers || flow.rebuildPosition !== this.#position) {
       this.#position = flow.rebuildPosition;
       this.#stuckAtNs = nowNs + STUCK_GAP_NS;
+      this.#rttChangeNumber = state.rttChangeNumber;
+    } else if (state.rttChangeNumber === this.#rttChangeNumber) {
+      state.requestRtt();
     } else if (nowNs > this.#stuckAtNs) {
+      this.#rttChangeNumber = state.rttChangeNumber;
       this.#stuckAtNs = nowNs + PATH_WARNING_INTERVAL_NS;
       const length = this.#missingLength();
-      if (length > SMALL_DATAGRAM_BYTES) {
+      // The receiver itself discards a datagram that ends too far ahead of the subscribers, or beyond its memory.
+      const limit = Math.min(flow.maxWritablePosition(), state.reservedPosition || Number.POSITIVE_INFINITY);
+      if (length > SMALL_DATAGRAM_BYTES && this.#position + setup.mtuLength <= limit) {
         this.#onError(largeDatagramsWarning(setup, length, endpoint.channel.uri));
       }
     }

@@ -124,9 +124,16 @@ export class LossRepair {
 
   /** @cold */
   #reportStuck(): void {
-    const { spec, output, outbox } = this.#options;
+    const { spec, log, liveness, output, outbox } = this.#options;
     const length = this.#resender.firstDatagramLength(this.#watchedTermId, this.#watchedTermOffset);
-    if (length > SMALL_DATAGRAM_BYTES) {
+    const start = computePosition(this.#watchedTermId, this.#watchedTermOffset, log.termLength, log.initialTermId);
+    const slowest = this.#neededPosition;
+    slowest.value = Number.POSITIVE_INFINITY;
+    liveness.clampToSlowest(slowest, this.#resender.start);
+    // A receiver itself discards data that ends more than half a term ahead of its subscribers. If no live receiver is
+    // behind the range, the position of the one that sent the NAK is unknown.
+    const isAwaited = slowest.value <= start && start + length <= slowest.value + log.termLength / 2;
+    if (length > SMALL_DATAGRAM_BYTES && isAwaited) {
       outbox.onError(largeDatagramsWarning(spec, length, output.endpoint.channel.uri));
     }
   }
