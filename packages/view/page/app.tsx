@@ -22,6 +22,7 @@ const TABS: Readonly<Record<string, (model: ViewModel) => number>> = {
   Topics: ({ clusters }) => clusters.flatMap(({ referenceMember: reference }) => reference?.member.topics ?? []).length,
 };
 const TAB_OF_FINDING: Readonly<Record<string, string>> = {
+  ARCHIVE_STOPPED: 'Archives',
   DISK_LOW: 'Archives',
   ELECTION: 'Clusters',
   COMMIT_STALLED: 'Clusters',

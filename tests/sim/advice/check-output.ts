@@ -62,6 +62,7 @@ const ALL: Conditions = {
     ),
   STORAGE_SPACE: (claim) => claim.has(['space']),
   SERVICE_STALLED: (claim) => claim.has(['slow'], claim.host),
+  ARCHIVE_STALLED: (claim) => claim.has(['slow'], claim.host),
   SERVICE_LAGGING: (claim) => claim.has(['slow', 'down'], claim.host),
   LOG_STALLED: (claim) => (claim.text.includes('its archive') ? claim.has(['slow'], claim.host) : claim.hasAnyFault),
   MEMBER_FAILING: (claim) => claim.has(['bug'], claim.host),

@@ -57,6 +57,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
 
   // The archive and its client.
   ARCHIVE_REACHABLE: 'The archive is reachable again after ARCHIVE_DISCONNECTED.',
+  ARCHIVE_STALLED: 'An archive thread has sent no heartbeat for 5 s, because the thread or its disk is hung.',
   READER_AHEAD:
     "A reader's position is beyond the end of its recording. The reader is waiting for the publisher to extend the recording.",
   RECORDING_INTERRUPTED:

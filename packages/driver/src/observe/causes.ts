@@ -53,6 +53,19 @@ const KEY_ERRORS = [
 /** The side effects of a cluster incident in its members' drivers, besides errors and stalled streams. */
 const SIDE_EFFECTS: readonly FindingCode[] = ['ERROR_LOGGED', 'CLIENT_TIMEOUTS', 'SHORT_SENDS', 'SLOW_CYCLE'];
 
+const SERVICE_FILE_CORRUPT = /a service file is (still )?corrupt/;
+
+/**
+ * The causes that are no cluster incidents, each with the findings of the same driver that it explains. The patterns
+ * match a finding's code followed by its text. An earlier cause can explain a later one.
+ */
+const LOCAL_CAUSES: readonly (readonly [cause: RegExp, symptom: RegExp])[] = [
+  [/^ARCHIVE_STOPPED/, /^(ARCHIVE_STOPPED|CLIENT_TIMEOUTS|SUBSCRIBER_\w+ .*\(archive)/],
+  [/^DISK_LOW/, /^ERROR_LOGGED The archive logged: .*(ENOSPC|disk is almost full)/],
+  [/the directory with ALL files of a service is missing/, SERVICE_FILE_CORRUPT],
+  [/a service file is still corrupt/, SERVICE_FILE_CORRUPT],
+];
+
 const HEADLINE_LENGTH = 400;
 const ERROR_CLASSES = /^([\w.]*(Error|Exception|Event)( \[\w+\])?: )+((FATAL|ERROR|WARN) - )?/;
 
@@ -113,7 +126,23 @@ export function groupByCause(
     }
     return withSymptoms(causes, related).map((cause) => withAllStopped(cause, cluster));
   });
-  return [...incidents, ...deduplicateErrors([...ungrouped])];
+  return [...incidents, ...deduplicateErrors(LOCAL_CAUSES.reduce(groupLocally, [...ungrouped]))];
+}
+
+/** Moves the findings that match `symptom` under the first finding of their driver that matches `cause`. */
+function groupLocally(findings: readonly Finding[], [cause, symptom]: (typeof LOCAL_CAUSES)[number]): Finding[] {
+  const matching = (pattern: RegExp) => findings.filter(({ code, text }) => pattern.test(`${code} ${text}`));
+  const [causes, symptoms] = [matching(cause), matching(symptom)];
+  const causeOf = (finding: Finding): Finding =>
+    (symptoms.includes(finding) && causes.find(({ driverId }) => driverId === finding.driverId)) || finding;
+  return findings
+    .filter((finding) => causeOf(finding) === finding)
+    .map((root) =>
+      mergeSymptoms(
+        root,
+        symptoms.filter((each) => each !== root && causeOf(each) === root),
+      ),
+    );
 }
 
 function findingKind({ code, reportedCode }: Finding): string {
@@ -163,7 +192,11 @@ function mergeSymptoms(cause: Finding, symptoms: readonly Finding[]): Finding {
   const indicators = [cause, ...symptoms.filter(({ code }) => INCIDENT_INDICATORS.includes(code))];
   const severity =
     SEVERITIES.find((each) => indicators.some((indicator) => indicator.severity === each)) ?? cause.severity;
-  const distinct = new Map(symptoms.map((each) => [`${each.driverId} ${each.flowKey} ${each.text}`, each]));
+  const all = [
+    ...(cause.symptoms ?? []),
+    ...symptoms.flatMap(({ symptoms: nested = [], ...each }) => [each, ...nested]),
+  ];
+  const distinct = new Map(all.map((each) => [`${each.driverId} ${each.flowKey} ${each.text}`, each]));
   return symptoms.length === 0 ? cause : { ...cause, severity, symptoms: [...distinct.values()] };
 }
 

@@ -15,7 +15,7 @@ import { NS_PER_MS, type OpenFile, toError } from '@aeron/core/internal';
 import type { CopiedCounter } from './counter-table.ts';
 import type { AgentState, CountReading, DriverState } from './driver-state.ts';
 import { copyUsed, ifReadable, withFile } from './file-copies.ts';
-import { readArchives } from './read-archives.ts';
+import { readArchiveProblems, readArchives } from './read-archives.ts';
 import { type Clients, readClients } from './read-clients.ts';
 import { copyCounters, copyErrorLog, type ObserverPlatform, readCncHeader } from './read-cnc.ts';
 import { readErrors } from './read-errors.ts';
@@ -94,6 +94,7 @@ export class DriverObserver {
         ...markFiles.flatMap(({ errors }) => errors),
       ],
       archives: readArchives(sample, files, streams.publications),
+      archiveProblems: readArchiveProblems(sample),
       members: readMembers(sample, streams),
     };
   }
@@ -120,6 +121,7 @@ function unreadableDriver(id: string, directory: string, problem: string): Drive
     agents: [],
     errors: [],
     archives: [],
+    archiveProblems: [],
     members: [],
   };
 }

@@ -188,6 +188,8 @@ export interface DriverState {
   readonly agents: readonly AgentState[];
   readonly errors: readonly LoggedError[];
   readonly archives: readonly ArchiveState[];
+  /** Describes each archive that crashed, and each archive thread that hangs. */
+  readonly archiveProblems: readonly string[];
   readonly members: readonly MemberState[];
 }
 

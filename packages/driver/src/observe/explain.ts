@@ -42,7 +42,9 @@ export function explain(drivers: readonly DriverState[], flows: readonly Flow[] 
     ),
   ];
   const rankOf = ({ code, reportedCode = '', severity }: Finding): number =>
-    3 * SEVERITIES.indexOf(severity) + Number(code === 'LOSS') - Number(DIVERGENCE_CODES.includes(reportedCode));
+    3 * SEVERITIES.indexOf(severity) +
+    Number(code === 'LOSS' || code === 'SHORT_SENDS') -
+    Number(DIVERGENCE_CODES.includes(reportedCode));
   return groupByCause(findings, clusters, flows).sort((a, b) => rankOf(a) - rankOf(b));
 }
 
@@ -123,6 +125,15 @@ function* diagnoseDriver(driver: DriverState): Generator<Diagnosis> {
       advice: "Its clients get DRIVER_TIMEOUT. Read the driver's error log. If the process exited, restart it.",
     };
   } else {
+    // A member reports the problems of its own archive.
+    for (const problem of driver.members.length === 0 ? driver.archiveProblems : []) {
+      yield {
+        code: 'ARCHIVE_STOPPED',
+        severity: 'critical',
+        text: `The ${problem}.`,
+        advice: "If the archive's process exited, restart it and extend the recordings. Otherwise check its disk.",
+      };
+    }
     yield* driver.archives.flatMap(diagnoseArchive);
     for (const member of driver.members) {
       yield* Array.from(diagnoseMember(member), (diagnosis) => ({ ...diagnosis, clusterId: member.clusterId }));

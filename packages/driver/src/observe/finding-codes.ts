@@ -26,6 +26,7 @@ export const FINDING_CODES = {
   ERROR_LOGGED: 'A driver, an archive or a cluster member wrote an error to its error log.',
   MEMORY_LOW: 'A driver has less than 192 MiB of free shared memory.',
   DISK_LOW: "An archive's disk has less than 1 GiB free, or will be full within ten minutes at the current write rate.",
+  ARCHIVE_STOPPED: 'An archive outside a cluster has crashed, or one of its threads or its disk is hung.',
   MEMBER_DISK_FULL: 'A cluster member has less free disk space than `aeron.cluster.storage.reserve.bytes`.',
   ELECTION: 'A cluster member is taking part in a leader election.',
   MEMBER_UNREACHABLE:

@@ -12,6 +12,7 @@ import type { CounterType } from './counter-table.ts';
 import type { ArchiveState, MetricReading, PublicationState, RecordingState } from './driver-state.ts';
 import { copyUsed, ifReadable, withFile } from './file-copies.ts';
 import { channelParameter } from './format.ts';
+import { findStuckAgents, STUCK_MS } from './heartbeats.ts';
 import { channelFromLabel } from './read-streams.ts';
 import { type DriverSample, SERVERS_MAX } from './sample.ts';
 
@@ -72,6 +73,21 @@ export function readArchives(
         replayIds: replays.map((replay) => replay.id),
       };
     });
+}
+
+/** Finds the archives that crashed or hang. They cannot report that themselves. */
+export function readArchiveProblems({ table, markFiles, timeMs }: DriverSample): string[] {
+  const ids = new Set(table.of(ARCHIVE_COUNTERS.CONTROL_SESSIONS).map(({ key }) => String(readArchiveId(key))));
+  // The driver frees the counters of a crashed archive, so only the mark file remains.
+  const crashed = markFiles.flatMap(({ archiveId = '', activityTimestampMs = 0, directory }) =>
+    activityTimestampMs > 0 && timeMs - activityTimestampMs > STUCK_MS && !ids.has(archiveId)
+      ? `archive is not running, and did not shut down gracefully: archiveId=${archiveId} directory=${directory}`
+      : [],
+  );
+  const heartbeats = table
+    .of(ARCHIVE_COUNTERS.HEARTBEAT)
+    .map(({ label, value }) => [label.split(' ', 1)[0], value] as const);
+  return [...crashed, ...findStuckAgents(heartbeats, timeMs)].slice(0, SERVERS_MAX);
 }
 
 /** Adds up readings. It is used for an archive that has no counters for its totals. */

@@ -27,6 +27,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
     'The address is not assigned to this machine. Subscribe on a local address.',
   ],
   [/UnknownHost|unresolved|not resolve|ENOTFOUND/i, 'Check the host name in the channel, and DNS.'],
+  [/archive disk is almost full|ENOSPC.*(\.rec|\.time|\.catalog)'/, 'Add disk space, or purge unneeded recordings.'],
   [
     /ENOSPC|STORAGE_SPACE|usable storage|no space/i,
     "Free up space in the driver's directory, or use a smaller term length.",

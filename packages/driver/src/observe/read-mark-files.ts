@@ -19,6 +19,8 @@ export interface MarkFileInfo {
   readonly driverDirectory: string;
   readonly errors: readonly LoggedError[];
   readonly archiveId?: string;
+  /** The archive's last heartbeat as epoch time. Not positive after a graceful shutdown. */
+  readonly activityTimestampMs?: number;
   readonly member?: { readonly clusterId: number; readonly memberId: number };
 }
 
@@ -35,7 +37,8 @@ export function readMarkFileInfo(files: Files, path: string, nowMs: number): Mar
       const log = copyUsed(file, MARK_HEADER_LENGTH, Math.min(header.errorBufferLength, ERROR_LOG_LENGTH_MAX));
       const paths = { directory: parentOf(path), driverDirectory: files.canonical(header.aeronDirectory) };
       if (header instanceof ArchiveMark) {
-        return { ...paths, errors: readErrors(log, 'archive', nowMs), archiveId: String(header.archiveIdExact) };
+        const archive = { archiveId: String(header.archiveIdExact), activityTimestampMs: header.activityTimestamp };
+        return { ...paths, ...archive, errors: readErrors(log, 'archive', nowMs) };
       }
       const { clusterId, memberId, serviceId } = header;
       return path.endsWith('cluster-mark.dat')

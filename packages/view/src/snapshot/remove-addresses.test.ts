@@ -6,7 +6,15 @@ it('replaces the names of topics and consumers, and keeps their plots', () => {
   const topic = 'acme/billing/dead';
   const problems = ['the peer at 10.0.0.1:9003 is refused [CLUSTER_PEER_REJECTED]'];
   const member = { problems, sessions: [], topics: [{ name: topic }], consumers: [{ topic, name: 'audit' }] };
-  const empty = { machine: '', directory: '', publications: [], images: [], errors: [], archives: [] };
+  const empty = {
+    machine: '',
+    directory: '',
+    publications: [],
+    images: [],
+    errors: [],
+    archives: [],
+    archiveProblems: [],
+  };
   const series = [`topic 0-a/${topic} rate`, `consumer 0-a/${topic}/audit lag`, 'all - rate'].map((name) => ({ name }));
   const snapshot = { drivers: [{ ...empty, members: [member] }], unreachable: [], plots: { series } };
   const { drivers, plots } = removeAddresses(snapshot as unknown as Snapshot);

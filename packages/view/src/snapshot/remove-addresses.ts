@@ -59,6 +59,7 @@ function redactDriver(driver: DriverState, rename: Rename): DriverState {
       directory: archive.directory && rename('directory', archive.directory),
       recordings: archive.recordings.map((each) => ({ ...each, channel: redactChannel(each.channel, rename) })),
     })),
+    archiveProblems: driver.archiveProblems.map(() => REMOVED),
     members: driver.members.map((member) => ({
       ...member,
       problems: member.problems.map((text) => `${REMOVED}${/ \[[A-Z_]+\]$/.exec(text)?.[0] ?? ''}`),

@@ -115,6 +115,7 @@ const driver = v.object({
   agents: list(v.object({ name: text, maxCycleNs: number, slowCycles: count }), 128),
   errors: list(v.object({ source: text, count: number, ageMs: number, text, advice: text })),
   archives: list(archive, 32),
+  archiveProblems: v.optional(list(text), []),
   members: list(member, 32),
 });
 const drivers = list(driver, 1000);

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The heartbeat by which health probes see that an archive thread is making progress. */
-import { AtomicCounter, type CountersReader, type CycleTime, type Platform, type Schedule } from '@aeron/core/internal';
+import {
+  AtomicCounter,
+  type ComponentLogger,
+  type CountersReader,
+  type CycleTime,
+  type Platform,
+  type Schedule,
+} from '@aeron/core/internal';
 
 export const HEARTBEAT_INTERVAL_NS = 1e9;
 /** The heartbeat stops if syncs are pending and none has completed for this long. */
@@ -44,6 +51,40 @@ export class Heartbeat {
     }
     if (nowNs - this.#lastDiskProgressNs <= SYNC_WAIT_MAX_NS) {
       this.#counter.set(Math.floor(clock.epochMs()));
+    }
+  }
+}
+
+/** A thread counts as stalled after this many missed heartbeats, which is when the health probes report it too. */
+const MAX_MISSED_COUNT = 5;
+
+/** Logs when the heartbeat of an archive thread stops, and when it resumes. */
+export class StallReporter {
+  readonly #name: string;
+  readonly #counter: AtomicCounter;
+  readonly #logger: ComponentLogger;
+  #lastBeatMs = 0;
+  #missedCount = 0;
+  #resolve: ((message: string) => void) | undefined;
+
+  constructor(name: string, counter: AtomicCounter, logger: ComponentLogger) {
+    this.#name = name;
+    this.#counter = counter;
+    this.#logger = logger;
+  }
+
+  /** Call this method once per heartbeat interval. It counts calls, so that a step of the wall clock is no stall. */
+  check(): void {
+    const beatMs = this.#counter.get();
+    if (beatMs !== this.#lastBeatMs) {
+      this.#lastBeatMs = beatMs;
+      this.#missedCount = 0;
+      this.#resolve?.(`archive-${this.#name} is making progress again`);
+      this.#resolve = undefined;
+    } else if (beatMs > 0 && ++this.#missedCount === MAX_MISSED_COUNT) {
+      const text = `archive-${this.#name} is making no progress, because its thread or its disk is hung`;
+      this.#logger.log('ARCHIVE_STALLED', text);
+      this.#resolve = this.#logger.beginProblem('ARCHIVE_STALLED');
     }
   }
 }

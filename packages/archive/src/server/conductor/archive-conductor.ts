@@ -10,12 +10,19 @@
  * @source aeron-archive/ArchiveConductor
  */
 import { type Agent, AgentTerminationError } from '@aeron/core';
-import { type AgentInbox, type AgentQueues, type Job, Schedule, type ThreadSharing } from '@aeron/core/internal';
+import {
+  type AgentInbox,
+  type AgentQueues,
+  AtomicCounter,
+  type Job,
+  Schedule,
+  type ThreadSharing,
+} from '@aeron/core/internal';
 import { maxParkNs } from '../../config/idle-strategies.ts';
 import { conductorThreadName } from '../../config/thread-names.ts';
 import type { RecorderReply } from '../../recorder/recorder-commands.ts';
 import type { ReplayerReply } from '../../replayer/replayer-commands.ts';
-import { HEARTBEAT_INTERVAL_NS, Heartbeat } from '../base/heartbeat.ts';
+import { HEARTBEAT_INTERVAL_NS, Heartbeat, StallReporter } from '../base/heartbeat.ts';
 import { cycleTracker } from '../base/server-counters.ts';
 import type { ArchiveQueueContents } from './archive-agents.ts';
 import type { ControlSessions } from './control-sessions.ts';
@@ -32,6 +39,7 @@ export class ArchiveConductor implements Agent {
   isIdle = false;
   readonly #job: Job;
   readonly #heartbeat: Heartbeat;
+  readonly #stallReporters: readonly StallReporter[];
   readonly #archive: ServerOperations;
   readonly #controlSessions: ControlSessions;
   readonly #recorderReplies: AgentInbox<RecorderReply>;
@@ -49,7 +57,7 @@ export class ArchiveConductor implements Agent {
     queues: Pick<AgentQueues<ArchiveQueueContents>, 'inbox'>,
     threadUse: ThreadSharing | undefined,
   ) {
-    const { config, counters, aeron, platform, sessions, recorder, replayer } = archive.dependencies;
+    const { config, counters, aeron, platform, sessions, recorder, replayer, logger } = archive.dependencies;
     this.roleName = conductorThreadName(config);
     this.#ownsThread = threadUse === 'owner' && config.threadingMode === 'SHARED';
     this.#tickSlackNs = maxParkNs(aeron.waitSchedule.file !== undefined);
@@ -58,6 +66,10 @@ export class ArchiveConductor implements Agent {
     this.#recorderReplies = queues.inbox('from-recorder');
     this.#replayerReplies = queues.inbox('from-replayer');
     this.#heartbeat = new Heartbeat(platform, aeron.countersReader, counters.cycles.conductor.heartbeat);
+    this.#stallReporters = Object.entries(counters.cycles).map(
+      ([name, { heartbeat }]) =>
+        new StallReporter(name, new AtomicCounter(aeron.countersReader.valuesBuffer, heartbeat), logger),
+    );
     const tracker = cycleTracker(aeron.countersReader, counters.cycles.conductor, config.conductorCycleThresholdNs);
     this.schedule = new Schedule(platform, { tracker });
     const job = this.schedule.add({ doWork: ({ ns }) => this.#runCycle(ns) }, { stage: 1, needsWakeUps: true });
@@ -125,6 +137,9 @@ export class ArchiveConductor implements Agent {
     if (nowNs > this.#activityDeadlineNs) {
       this.#activityDeadlineNs = nowNs + HEARTBEAT_INTERVAL_NS;
       this.#heartbeat.beat(nowNs);
+      for (const reporter of this.#stallReporters) {
+        reporter.check();
+      }
       counters.storageLow.set(Number(recordings.storageSpace?.isLow === true));
       markFile.updateActivity(platform.clock.epochMs());
     }

@@ -135,7 +135,9 @@ export class ActiveRecording implements Session {
     this.#reason = error.message;
     this.#request.fail(error);
     this.#dependencies.onError(
-      new ArchiveError('GENERIC', withFields`recording failed: recordingId=${recordingId}`, { cause: error }),
+      new ArchiveError('GENERIC', withFields`recording failed: recordingId=${recordingId}: ${error.message}`, {
+        cause: error,
+      }),
     );
   }
 
