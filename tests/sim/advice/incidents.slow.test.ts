@@ -1,42 +1,58 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One incident, one cause: the log, `/ready` and aeron-view agree on the cause of each row of `INCIDENTS`. With
+ * One incident, one cause: the log, `/ready` and aeron-view agree on the cause of each row of the tables. With
  * AERON_INCIDENTS=directory, the test saves what the operator sees there.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { AERON_DIRECTORY, ARCHIVE_DIRECTORY, ArchiveFixture } from '@aeron/archive/testing/archive-fixture';
 import { memberSubject } from '@aeron/cluster/launcher/node-health';
-import { SimulationFailure, simulate } from '@aeron/cluster/testing';
-import { MemoryPool } from '@aeron/core/internal-testing';
-import { type Health, HealthReader } from '@aeron/driver/health/health-reader';
+import { SimulationFailure, type SimulationOptions, simulate } from '@aeron/cluster/testing';
+import { MemoryPool, SimulatedWorld, testLogger } from '@aeron/core/internal-testing';
+import { driverHealthTarget } from '@aeron/driver/health/driver-health';
+import { type Health, HealthReader, type HealthTarget } from '@aeron/driver/health/health-reader';
 import { type DriverState, explain, groupIntoClusters } from '@aeron/driver/internal-findings';
 import { MachineObserver } from '@aeron/driver/observe/machine-observer';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
+import { topicService } from '@aeron/topics';
+import { simulateService } from '@aeron/typed/testing';
 import type { Cluster } from '../cluster-nodes/operator/machine.ts';
 import { createWriteList } from '../cluster-nodes/operator/writes.ts';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
-import { type Cause, INCIDENTS, type Incident, type Node } from './incidents.ts';
+import { ARCHIVE_INCIDENTS, type ArchiveIncident } from './archive-incidents.ts';
+import { type Cause, INCIDENTS, type Incident, type IncidentContext, type Node, type Server } from './incidents.ts';
+import { TOPIC_INCIDENTS, type TopicContext } from './topic-incidents.ts';
 
 const REPORT_LIMIT_MS = 15_000;
 /** The report must also last. This is longer than the longest ballot, so it spans a retry of the election. */
 const HOLD_MS = 12_000;
 const SAMPLE_MS = 3000;
 const MAX_PROBLEM_COUNT = 3;
-const AERON_DIRECTORY = '/dev/shm/aeron';
 /** The long steps of this simulation are no pauses. */
 const PROPERTIES = { 'aeron.cluster.cycle.threshold': '1s', 'aeron.cluster.service.cycle.threshold': '1s' };
 const OUTPUT = process.env['AERON_INCIDENTS'];
 const memory = new MemoryPool();
 
-/** What the operator sees from outside the members. */
+/** The servers in which an incident happens. */
+interface Deployment {
+  readonly world: SimulatedWorld;
+  readonly aeronDirectory: string;
+  readonly servers: readonly Server[];
+  targetOf(server: Server): HealthTarget;
+  /** The log lines since the fault. Each starts with the name of its machine. */
+  log(): string[];
+  advance(durationMs: number): Promise<unknown>;
+}
+
+/** What the operator sees from outside the servers. */
 class Operator {
-  readonly #cluster: Cluster;
+  readonly #deployment: Deployment;
   readonly #observers: MachineObserver[];
 
-  constructor(cluster: Cluster) {
-    this.#cluster = cluster;
-    this.#observers = cluster.nodes.map(
-      ({ host }) => new MachineObserver(cluster.world.platform(host.name), [AERON_DIRECTORY, '/data']),
+  constructor(deployment: Deployment) {
+    this.#deployment = deployment;
+    this.#observers = deployment.servers.map(
+      ({ host }) => new MachineObserver(deployment.world.platform(host.name), [deployment.aeronDirectory, '/data']),
     );
   }
 
@@ -51,9 +67,9 @@ class Operator {
   }
 
   /** The response of `/ready`. */
-  probe({ host, properties }: Node): Health {
-    const subject = memberSubject({ clusterId: Number(properties['aeron.cluster.id'] ?? 0), directories: [] });
-    return new HealthReader(this.#cluster.world.platform(host.name), AERON_DIRECTORY, subject).read();
+  probe(server: Server): Health {
+    const { world, aeronDirectory, targetOf } = this.#deployment;
+    return new HealthReader(world.platform(server.host.name), aeronDirectory, targetOf(server)).read();
   }
 }
 
@@ -97,13 +113,60 @@ function outcomesOf(cause: Cause, operator: Operator, drivers: DriverState[], lo
   return outcomes;
 }
 
-async function runIncident(name: string, { hasKeys, inject, nodes = 3, properties }: Incident): Promise<string[]> {
+/** Watches the servers after the fault. @returns each way in which the operator was misled. */
+async function watch(name: string, cause: Cause, deployment: Deployment): Promise<string[]> {
   const outcomes = new Set<string>();
+  const operator = new Operator(deployment);
+  for (let elapsedMs = 0; elapsedMs <= REPORT_LIMIT_MS + HOLD_MS; elapsedMs += SAMPLE_MS) {
+    const drivers = operator.sample();
+    if (elapsedMs >= REPORT_LIMIT_MS) {
+      outcomesOf(cause, operator, drivers, deployment.log()).map((outcome) => outcomes.add(outcome));
+    }
+    if (elapsedMs === REPORT_LIMIT_MS && OUTPUT !== undefined) {
+      const ready = deployment.servers.map((server) => operator.probe(server)).map((it) => it.problem ?? it.warning);
+      const seen = { log: deployment.log(), ready, findings: explain(drivers), drivers };
+      writeFileSync(join(OUTPUT, `${name.replace(/\W+/g, '-')}.json`), JSON.stringify(seen));
+    }
+    await deployment.advance(SAMPLE_MS);
+  }
+  return [...outcomes];
+}
+
+type Options = Omit<SimulationOptions, 'service' | 'upgradeFrom'>;
+/** Simulates a cluster with some service, and passes what the rows of its table need to `script`. */
+type Simulator<Extras> = (
+  options: Options,
+  script: (context: Extras & Pick<IncidentContext, 'cluster' | 'write'>) => Promise<void>,
+) => Promise<unknown>;
+
+const simulateWriteList: Simulator<unknown> = (options, script) =>
+  simulate({ ...options, service: createWriteList }, (cluster) =>
+    script({
+      cluster,
+      async write() {
+        await using client = await cluster.connect();
+        await client.request('1', () => true);
+      },
+    }),
+  );
+
+const simulateTopics: Simulator<TopicContext> = (options, script) =>
+  simulateService({ ...options, service: topicService }, async ({ cluster, connect }) => {
+    const topic = await (await connect({ errorHandler: () => undefined })).topic('clicks', { maxBytes: '1m' });
+    await script({ cluster: cluster as unknown as Cluster, topic, write: () => topic.publish('1') });
+  });
+
+async function runIncident<Extras>(
+  name: string,
+  incident: Incident<Extras>,
+  run: Simulator<Extras>,
+): Promise<string[]> {
+  const { hasKeys, inject, nodes = 3, properties } = incident;
+  let outcomes = ['the incident did not run'];
   const trace: string[] = [];
   const deferred: (() => void)[] = [];
   const end = new Error('the incident is over');
   const options = {
-    service: createWriteList,
     nodes,
     stepMs: 16,
     properties: { ...PROPERTIES, ...properties, ...(hasKeys && KEY_PROPERTIES) },
@@ -115,32 +178,24 @@ async function runIncident(name: string, { hasKeys, inject, nodes = 3, propertie
     memory,
   };
   memory.reclaim();
-  await simulate(options, async (cluster) => {
-    const write = async (): Promise<void> => {
-      await using client = await cluster.connect();
-      await client.request('1', () => true);
-    };
-    await write();
+  await run(options, async (context) => {
+    const { cluster } = context;
+    await context.write();
     await cluster.settle();
     cluster.setIdleStep(80);
     const leader = cluster.leader as Node;
     const [first, second] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];
     const firstLine = trace.length;
-    const cause = await inject({ cluster, leader, first, second, write, defer: (step) => deferred.push(step) });
-    const operator = new Operator(cluster);
-    for (let elapsedMs = 0; elapsedMs <= REPORT_LIMIT_MS + HOLD_MS; elapsedMs += SAMPLE_MS) {
-      const drivers = operator.sample();
-      if (elapsedMs >= REPORT_LIMIT_MS) {
-        const log = trace.slice(firstLine).map((line) => line.replace(/^ *[\d.]+ /, ''));
-        outcomesOf(cause, operator, drivers, log).map((outcome) => outcomes.add(outcome));
-      }
-      if (elapsedMs === REPORT_LIMIT_MS && OUTPUT !== undefined) {
-        const ready = cluster.nodes.map((node) => operator.probe(node).problem);
-        const seen = { log: trace.slice(firstLine), ready, findings: explain(drivers), drivers };
-        writeFileSync(join(OUTPUT, `${name.replace(/\W+/g, '-')}.json`), JSON.stringify(seen));
-      }
-      await cluster.advance(SAMPLE_MS);
-    }
+    const cause = await inject({ ...context, leader, first, second, defer: (step) => deferred.push(step) });
+    outcomes = await watch(name, cause, {
+      world: cluster.world,
+      aeronDirectory: '/dev/shm/aeron',
+      servers: cluster.nodes,
+      targetOf: (node) =>
+        memberSubject({ clusterId: Number(node.properties['aeron.cluster.id'] ?? 0), directories: [] }),
+      log: () => trace.slice(firstLine).map((line) => line.replace(/^ *[\d.]+ /, '')),
+      advance: (durationMs) => cluster.advance(durationMs),
+    });
     throw end; // The cluster stays broken, so the checks at the end of a simulation do not apply.
   })
     .catch((error) => {
@@ -149,9 +204,38 @@ async function runIncident(name: string, { hasKeys, inject, nodes = 3, propertie
       }
     })
     .finally(() => deferred.map((step) => step()));
-  return [...outcomes];
+  return outcomes;
+}
+
+async function runArchiveIncident(name: string, inject: ArchiveIncident): Promise<string[]> {
+  const log: string[] = [];
+  const logger = testLogger((line) => log.push(`${fixture.host.name}: ${line}`));
+  const fixture: ArchiveFixture = new ArchiveFixture(new SimulatedWorld(1), { logger });
+  const errorHandler = ({ message }: Error): unknown => log.push(`${fixture.host.name} reports: ${message}`);
+  await fixture.startDriver();
+  await fixture.startArchive({ logger, errorHandler, protectRecordings: true });
+  const target = driverHealthTarget({ archiveId: fixture.archive.archiveId, archiveDirectoryName: ARCHIVE_DIRECTORY });
+  const servers = [{ id: 0, host: fixture.host, isRunning: true, properties: {} }];
+  const cause = { ...(await inject(fixture, errorHandler)), reporters: servers, clusterCount: 0 };
+  const advance = (durationMs: number) => fixture.advance(durationMs, 50);
+  return watch(name, cause, {
+    world: fixture.world,
+    aeronDirectory: AERON_DIRECTORY,
+    servers,
+    targetOf: () => target,
+    log: () => log,
+    advance,
+  });
 }
 
 it.each(Object.entries(INCIDENTS))('%s', async (name, incident) => {
-  expect(await runIncident(name, incident)).toEqual([]);
+  expect(await runIncident(name, incident, simulateWriteList)).toEqual([]);
+});
+
+it.each(Object.entries(TOPIC_INCIDENTS))('topics: %s', async (name, incident) => {
+  expect(await runIncident(name, incident, simulateTopics)).toEqual([]);
+});
+
+it.each(Object.entries(ARCHIVE_INCIDENTS))('standalone archive: %s', async (name, inject) => {
+  expect(await runArchiveIncident(name, inject)).toEqual([]);
 });

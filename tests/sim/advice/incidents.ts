@@ -14,6 +14,8 @@ import { createWriteList } from '../cluster-nodes/operator/writes.ts';
 import { corruptRecordings } from './episodes.ts';
 
 export type Node = MemberMachine['node'];
+/** A cluster member, or a standalone archive. */
+export type Server = Pick<Node, 'id' | 'host' | 'isRunning' | 'properties'>;
 
 export interface IncidentContext {
   readonly cluster: Cluster;
@@ -29,7 +31,7 @@ export interface IncidentContext {
 
 export interface Cause {
   /** The members that must name the cause in their log and, while they run, at `/ready`. */
-  readonly reporters: readonly Node[];
+  readonly reporters: readonly Server[];
   /** What the log, `/ready` and the first finding must all contain. */
   readonly says: RegExp;
   /** Replaces `says` for the first finding, because aeron-view also sees the processes that have exited. */
@@ -46,12 +48,12 @@ export interface Cause {
   readonly clusterCount?: number;
 }
 
-export interface Incident {
+export interface Incident<Extras = unknown> {
   readonly nodes?: number;
   readonly hasKeys?: boolean;
   readonly properties?: Readonly<Record<string, string>>;
   /** The clock of the incident starts when this returns. */
-  inject(fixture: IncidentContext): Promise<Cause>;
+  inject(fixture: IncidentContext & Extras): Promise<Cause>;
 }
 
 const MEMBERS = 'aeron.cluster.members';
@@ -360,7 +362,7 @@ async function restartWith(
   await cluster.advance(1);
 }
 
-function blockArchives(cluster: Cluster, nodes: readonly Node[]): void {
+export function blockArchives(cluster: Cluster, nodes: readonly Node[]): void {
   const ports = nodes.map(({ address }) => Number(memberFromAddress(0, address).archiveEndpoint.split(':')[1]));
   cluster.world.network.filters.push(({ targetPort }) => ports.includes(targetPort));
 }
