@@ -40,7 +40,7 @@ gateway:
   origins: []
   # The keys of clients issue tokens. So does this identity provider: { jwks, issuer, audience, claim }.
   provider: {}
-  # A ConfigMap with revoked.txt. Each line is a caller, or the id of a token, that is refused.
+  # A ConfigMap with revoked.txt. Each line is a caller, or the id of a token, that is rejected.
   revokedConfigMap: ''
 
 # Only pods of this namespace with the label RELEASE-client, RELEASE-replica or RELEASE-monitor set to 'true' reach the members.

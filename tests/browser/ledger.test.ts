@@ -34,7 +34,7 @@ it('opens accounts, transfers, explains a rejection, and shows what others do', 
   await submit('Transfer', { from: 'ann', to: 'bob', amount: '100' });
   await viewer.sees(/ann 899 0 .*bob 100 0 .*transferred from=ann/);
   await submit('Transfer', { amount: '5000' });
-  await viewer.sees(/refused: NO_FUNDS available=899/);
+  await viewer.sees(/rejected: NO_FUNDS available=899/);
   await viewer.screenshot('ledger');
   await viewer.page.reload();
   await viewer.sees(/Events 2 transferred .* 0 opened/);

@@ -35,8 +35,8 @@ beforeAll(async () => {
   const run = (...args: string[]) => execFileSync(process.execPath, [AERON_KEY, ...args], { cwd: directory });
   run('new', 'server.key', '--role', 'member', '--peers', 'server.txt');
   // The unknown peer trusts the server, but is not in the server's file.
-  copyFileSync(join(directory, 'server.txt'), join(directory, 'stranger.txt'));
-  run('new', 'stranger.key', '--role', 'member', '--peers', 'stranger.txt');
+  copyFileSync(join(directory, 'server.txt'), join(directory, 'outsider.txt'));
+  run('new', 'outsider.key', '--role', 'member', '--peers', 'outsider.txt');
   viewer = await Viewer.launch();
 });
 afterEach(async () => {
@@ -50,12 +50,12 @@ afterAll(async () => {
 });
 
 it.each([
-  ['a wrong key', 'server', 'stranger', /logged: a peer's key is not in the peers file: .*aeron-key list/],
+  ['a wrong key', 'server', 'outsider', /logged: a peer's key is not in the peers file: .*aeron-key list/],
   ['a sender without security', 'server', undefined, /logged: a peer is sending unencrypted datagrams. Configure keys/],
   [
     'a receiver without security',
     undefined,
-    'stranger',
+    'outsider',
     /logged: a peer is sending encrypted datagrams .* Set aeron.security.key/,
   ],
 ])('explains %s', async (name, receiverKey, senderKey, explanation) => {

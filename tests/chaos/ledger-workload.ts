@@ -26,7 +26,7 @@ const FINAL_TIMEOUT_MS = 60_000;
 type LedgerEvent = ReturnType<Ledger['events']['read']> extends AsyncIterable<infer Event> ? Event : never;
 type Transfer = Parameters<Ledger['transfer']>[0] & { readonly reference: string };
 /** The fee of a transfer, or no funds. Undefined if the call must be retried. */
-type Result = bigint | 'refused' | undefined;
+type Result = bigint | 'rejected' | undefined;
 
 export class LedgerWorkload implements Workload {
   responseCount = 0;
@@ -135,7 +135,7 @@ export class LedgerWorkload implements Workload {
   }
 
   /** Makes an attempt until it has a result. */
-  async #settle<T>(attempt: () => Promise<T | undefined>): Promise<T | 'refused'> {
+  async #settle<T>(attempt: () => Promise<T | undefined>): Promise<T | 'rejected'> {
     for (; ; this.#repeatCount++) {
       try {
         const result = await attempt();
@@ -145,7 +145,7 @@ export class LedgerWorkload implements Workload {
         }
       } catch (error) {
         if (v2.isError(error, 'NO_FUNDS')) {
-          return 'refused';
+          return 'rejected';
         }
         if (!(error instanceof CallError && FAULT_CODES.includes(error.code))) {
           throw error;
@@ -164,7 +164,7 @@ export class LedgerWorkload implements Workload {
   async #transfer(attempt: (transfer: Transfer) => Promise<Result>): Promise<void> {
     const transfer = this.#newTransfer();
     const result = await this.#settle(() => attempt(transfer));
-    if (result !== 'refused') {
+    if (result !== 'rejected') {
       this.#confirmed.set(transfer.reference, result);
     }
   }
@@ -187,7 +187,7 @@ export class LedgerWorkload implements Workload {
       return undefined;
     }
     assert(response.fee !== undefined || response.code === 'NO_FUNDS', JSON.stringify(response));
-    return response.fee === undefined ? 'refused' : BigInt(response.fee);
+    return response.fee === undefined ? 'rejected' : BigInt(response.fee);
   }
 
   async #hold(): Promise<void> {
@@ -201,7 +201,7 @@ export class LedgerWorkload implements Workload {
   async #read(): Promise<void> {
     const confirmedFees = [...this.#confirmed.values()].reduce((sum, fee) => sum + fee, 0n);
     const rows = await this.#settle(() => this.#ledger.balances(undefined, { timeoutMs: CALL_TIMEOUT_MS }));
-    assert(rows !== 'refused');
+    assert(rows !== 'rejected');
     assert.equal(
       rows.reduce((sum, { balance }) => sum + balance, 0n),
       TOTAL,

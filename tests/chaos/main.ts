@@ -122,7 +122,7 @@ async function run(directory: string): Promise<void> {
   }
   await workload.verify();
   console.log(
-    `rounds=${roundCount} answers=${workload.responseCount} exits=${machines.map(({ exitCount }) => exitCount)}`,
+    `rounds=${roundCount} responses=${workload.responseCount} exits=${machines.map(({ exitCount }) => exitCount)}`,
   );
 }
 

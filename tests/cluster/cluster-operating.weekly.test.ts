@@ -64,7 +64,7 @@ it('transfers leadership, purges, and takes back a member with an empty disk', a
     pausesMs.push(await transferLeadership(nodes, ledger));
   }
   if (pausesMs.length > 1) {
-    console.log(`ms until the new leader/until its first answer: ${pausesMs.join(' ')}`);
+    console.log(`ms until the new leader/until its first response: ${pausesMs.join(' ')}`);
   }
 
   await onLeader(nodes, 'snapshot');

@@ -199,7 +199,7 @@ it('compare works with one module and with permissions, and a corrupt backup is 
     expect.stringContaining('expected the directory'),
   ]);
 
-  const corrupt = join(nodes.rootDirectory, 'damaged');
+  const corrupt = join(nodes.rootDirectory, 'corrupt');
   cpSync(backup, corrupt, { recursive: true });
   for (const name of readdirSync(join(corrupt, 'archive')).filter((each) => each.endsWith('.part'))) {
     const path = join(corrupt, 'archive', name);

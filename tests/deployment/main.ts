@@ -253,7 +253,7 @@ async function serve(fixture: DeploymentFixture, place: Place, ready: RegExp, ..
   await printed(server, ready);
   const url = `http://127.0.0.1:${PORT}`;
   const responses = () => fetch(url, { method: 'OPTIONS' }).then(Boolean, () => false);
-  await until(responses, `an answer of ${url}`, LONG_TIMEOUT_MS);
+  await until(responses, `a response of ${url}`, LONG_TIMEOUT_MS);
   return { server, url };
 }
 

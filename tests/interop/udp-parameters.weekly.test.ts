@@ -99,7 +99,7 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
       await closeAll();
     });
 
-    knownTo('stream-id', from)('stream-id: refused where it is another than that of the command', async () => {
+    knownTo('stream-id', from)('stream-id: rejected where it is another than that of the command', async () => {
       await subscribe('s');
       await expect(publish('p', `|stream-id=${streamId + 1}`)).rejects.toThrow(/stream-id/);
       await publish('p', `|stream-id=${streamId}`);

@@ -142,7 +142,7 @@ async function run(directory: string): Promise<void> {
     };
     await until(isSettled, `${replicas} voters with ready pods`, LIMIT_MS);
     const before = count;
-    await until(() => count > before, 'another answer', LIMIT_MS);
+    await until(() => count > before, 'another response', LIMIT_MS);
     step(`  done: count=${count} maxWaitMs=${longestMs}`);
     longestMs = 0;
   };

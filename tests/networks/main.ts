@@ -102,7 +102,7 @@ async function run(hasKeys: boolean): Promise<void> {
     const errors = (): string => [...clients, ...members].map(({ stderr }) => stderr).join('\n');
     await until(
       () => clients.every(isServed),
-      () => `answers after ${name}:\n${errors()}`,
+      () => `responses after ${name}:\n${errors()}`,
       LIMIT_MS,
     );
     const longestMs = clients.map((client) =>

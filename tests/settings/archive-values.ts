@@ -66,7 +66,7 @@ export const ARCHIVE_VALUES: Rows = {
     'aeron.archive.record.checksum': 'io.aeron.archive.checksum.Crc32',
   }),
   'aeron.archive.replication.channel': scripted(['aeron:udp?endpoint={host}:0|alias=copies']),
-  'aeron.archive.control.response.channel': simulated(['aeron:udp?endpoint={host}:0|alias=answers']),
+  'aeron.archive.control.response.channel': simulated(['aeron:udp?endpoint={host}:0|alias=responses']),
   'aeron.archive.control.response.stream.id': scripted([21]),
   'aeron.archive.message.timeout': simulated(['3s', '30s']),
 

@@ -134,10 +134,10 @@ export const CLUSTER_VALUES: Rows = {
 
   'aeron.cluster.service.id': none('The launcher numbers the services of a member; see aeron.cluster.service.count.'),
   'aeron.cluster.service.name': anywhere(['drawn-service']),
-  'aeron.cluster.service.class.name': none('Each run names the service whose answers it can check.'),
+  'aeron.cluster.service.class.name': none('Each run names the service whose responses it can check.'),
   'aeron.cluster.service.delegating.error.handler': PLUGIN,
   'aeron.cluster.service.error.buffer.length': anywhere(['2m']),
-  'aeron.cluster.service.responder': none('With false a service sends no answers, and every run checks those.'),
+  'aeron.cluster.service.responder': none('With false a service sends no responses, and every run checks those.'),
   'aeron.cluster.service.egress.queue.bytes': scripted(['256k']),
   'aeron.cluster.service.divergence.check': scripted([false]),
   'aeron.cluster.service.skip.positions': anywhere(['1099511627776']),

@@ -157,8 +157,8 @@ export class SettingsRun {
     await cluster.settle();
     // The client may not know yet that its leader has gone, so the first request can be lost.
     await cluster.poll(async () => {
-      const count = await this.#request(client).catch((error) => cluster.note(`no answer: ${error.message}`));
-      ok(count === undefined || count > this.#appliedCount, `an answered message is lost: count=${count}`);
+      const count = await this.#request(client).catch((error) => cluster.note(`no response: ${error.message}`));
+      ok(count === undefined || count > this.#appliedCount, `an acknowledged message is lost: count=${count}`);
       this.#appliedCount = count ?? this.#appliedCount;
       return count !== undefined;
     });

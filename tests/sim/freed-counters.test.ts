@@ -47,7 +47,7 @@ const READS = [
   'getUtf8',
 ] as const;
 const REGISTRATION_ID = 70;
-const UNKNOWN_PEER = { typeId: 5000, label: 'stranger version=0' };
+const UNKNOWN_PEER = { typeId: 5000, label: 'outsider version=0' };
 
 function add(counters: CountersManager, { typeId, label, key }: Details, registrationId: number, value: number): void {
   const id = counters.allocateFromBytes(typeId, key instanceof AtomicBuffer ? key.bytes : key, Buffer.from(label));

@@ -31,8 +31,8 @@ describe('a driver and its clients over IPC', () => {
 
   it.each([
     ['the driver reads two close commands only after the liveness timeout', 1798333861788],
-    ['the disk fills up before the driver has answered the only request of a stopped client', 1798349811054],
-    ['a client awaits an answer while the ring of commands is blocked', 1798349813753],
+    ['the disk fills up before the driver has responded to the only request of a stopped client', 1798349811054],
+    ['a client awaits a response while the ring of commands is blocked', 1798349813753],
   ])('keep all invariants when %s', async (_situation, seed) => {
     await expect(runSeed('ipc', seed, {})).resolves.toBeDefined();
   });

@@ -125,7 +125,7 @@ function checkClients({ clients }: Simulation): void {
   for (const client of clients.filter(({ state }) => state === 'live')) {
     expectThat(client.isServed, () => `${client.name} still has the driver of before`);
     expectThat(client.pending.length === 0, () => `${client.name} waits for ${JSON.stringify(client.pending[0])}`);
-    expectThat(!client.aeron.hasActiveCommands(), () => `${client.name} has commands that were never answered`);
+    expectThat(!client.aeron.hasActiveCommands(), () => `${client.name} has commands that never got a response`);
   }
 }
 
@@ -151,7 +151,7 @@ function checkRead(subscriber: Subscriber): void {
 function checkLinked({ plan, models }: Simulation, client: ClientNode, subscriber: Subscriber): void {
   const linked = new Set([...subscriber.followers.values()].map(({ model }) => model));
   for (const model of models.values()) {
-    const mayBeLeftOut = !subscriber.wishes.isRejoin;
+    const mayBeLeftOut = !subscriber.requirements.isRejoin;
     if (model.isOpen && subscriber.wants(model) && plan.medium.reaches(model, client, subscriber) && !mayBeLeftOut) {
       const details = (): string => `stream=${model.key} subscription=${subscriber.subscription}`;
       expectThat(linked.has(model), () => `no image: ${details()}`);

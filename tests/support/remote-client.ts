@@ -59,7 +59,7 @@ export class RemoteClient {
     const response = new Promise<unknown>((resolve, reject) => {
       this.#waiting.set(id, { resolve, reject });
       timer = setTimeout(() => {
-        reject(new Error(`no answer within ${CALL_LIMIT_MS} ms: ${operation} ${this.child.stderr}`));
+        reject(new Error(`no response within ${CALL_LIMIT_MS} ms: ${operation} ${this.child.stderr}`));
       }, CALL_LIMIT_MS);
     });
     this.child.process.stdin?.write(`${JSON.stringify({ id, operation, ...parameters })}\n`);

@@ -20,7 +20,7 @@ export const TEXT_READERS: Readonly<Record<string, TextReader>> = {
   'channel: flow control': { start: 'aeron:udp?fc=min', read: (channel) => channelsWithAeronUnits({ channel }) },
   'channel: address': { start: 'fe80::1', read: parseIpAddress },
   'error text: record of the log': {
-    start: 'refused: ',
+    start: 'rejected: ',
     read: (text) => formatLogMessage(errorLogMessage(new Error(text), 'test', 0)),
   },
   'error text: diagnosis': { start: LARGE_DATAGRAMS, read: parseLargeDatagramsWarning },

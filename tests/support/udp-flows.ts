@@ -203,7 +203,7 @@ const ALL: Readonly<Record<string, (flow: Flow) => Promise<void>>> = {
     await flow.transfer([several, one], [subscription]);
   },
 
-  async 'answers to who asked'(flow) {
+  async 'responds to the requester'(flow) {
     const { near, far, third } = flow.scene;
     const channel = `aeron:udp?endpoint=${far.address}:${await freePort()}`;
     const control = `aeron:udp?control=${far.address}:${await freePort()}|control-mode=response`;
@@ -333,7 +333,7 @@ export const FLOWS_OF_EACH_END_POINT: readonly string[] = [
   'multicast, min flow control',
   'destinations that are found',
   'a subscription with several destinations',
-  'answers to who asked',
+  'responds to the requester',
   'a spy beside a receiver',
 ];
 

@@ -169,7 +169,7 @@ function scramble(file: string, seed: number): void {
 describe('a driver', () => {
   const corruptions: [string, (file: string) => void, string, string][] = [
     ['cut off', (file: string) => truncateSync(file, 1024 * 1024), 'CNC_CORRUPT', 'length=1048576'],
-    ['damaged', (file: string) => patch(file, 4, 777), 'CNC_CORRUPT', 'toDriverBufferLength=777'],
+    ['corrupt', (file: string) => patch(file, 4, 777), 'CNC_CORRUPT', 'toDriverBufferLength=777'],
     ['of another version', (file: string) => patch(file, VERSION_OFFSET, 0x070000), 'CNC_VERSION', 'file=7.0.0'],
   ];
   it.each(variants(corruptions, ([what]) => what === 'cut off'))(

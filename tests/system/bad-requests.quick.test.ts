@@ -51,7 +51,7 @@ afterEach(async () => {
 async function rejection(add: () => Promise<unknown>): Promise<RegistrationError> {
   const before = JSON.stringify(view.counters().map(({ registrationId, typeId }) => [registrationId, typeId]));
   const error: unknown = await add().then(
-    (resource) => new Error(`not refused: ${resource}`),
+    (resource) => new Error(`not rejected: ${resource}`),
     (reason: unknown) => reason,
   );
   if (!(error instanceof RegistrationError)) {

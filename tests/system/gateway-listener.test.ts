@@ -408,7 +408,7 @@ describe('a hostile peer', () => {
       Array.from({ length: 210 }, () => open(eve.token, { generateMask: (mask) => mask.fill(0) })),
     );
     peers.forEach(({ socket }) => void socket.send(frame, { fin: false }));
-    const first = await until(() => peers.find(({ frames }) => frames.length > 0), 'a refusal');
+    const first = await until(() => peers.find(({ frames }) => frames.length > 0), 'a rejection');
     expect(await first.next()).toEqual(rejected('LIMIT_REACHED', 'bufferLength'));
     const honest = await open(shop.token);
     honest.socket.send(frame);
@@ -494,7 +494,7 @@ describe('a hostile peer', () => {
     expect(await early.show(shop.token)).toMatchObject({ type: 'accepted' });
     const last = flood.slice(-50);
     last.forEach((socket) => void socket.write('\r\n'));
-    await until(() => last.every(({ bytesRead }) => bytesRead > 0), 'the answers');
+    await until(() => last.every(({ bytesRead }) => bytesRead > 0), 'the responses');
     flood.forEach((socket) => void socket.destroy());
   });
 

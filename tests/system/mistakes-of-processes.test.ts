@@ -47,7 +47,7 @@ describe('drivers', () => {
       const directory = fixture.newDirectory();
       const driver = await fixture.startDriver(directory);
       chmodSync(join(directory, 'cnc.dat'), 0o000);
-      const script = join(fixture.directory, 'stranger.mjs');
+      const script = join(fixture.directory, 'outsider.mjs');
       writeFileSync(
         script,
         `import { Aeron } from '${ROOT}/packages/client/dist/index.js';

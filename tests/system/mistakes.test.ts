@@ -26,7 +26,7 @@ function mistake(title: string, make: () => Promise<void>): void {
 /** Returns `CODE message` of the error. */
 async function rejection(attempt: Promise<unknown>): Promise<string> {
   const outcome = await attempt.then(
-    () => 'nothing was refused',
+    () => 'nothing was rejected',
     (error: Error & { code?: string }) => `${error.code} ${error.message}`,
   );
   return outcome;

@@ -112,8 +112,8 @@ const ROWS: Record<string, Row> = {
 const fixture = new SystemFixture();
 const PATHS = {
   MISSING: join(fixture.directory, 'missing'),
-  CORRUPT: join(fixture.directory, 'damaged'),
-  BELOW_A_FILE: join(fixture.directory, 'damaged', 'cnc.dat', 'below'),
+  CORRUPT: join(fixture.directory, 'corrupt'),
+  BELOW_A_FILE: join(fixture.directory, 'corrupt', 'cnc.dat', 'below'),
   NEW: join(fixture.directory, 'new'),
   DRIVER: fixture.newDirectory(),
   ARCHIVE: join(fixture.directory, 'archive'),
@@ -137,7 +137,7 @@ jest.setTimeout(180_000);
 beforeAll(async () => {
   mkdirSync(PATHS.CORRUPT);
   for (const name of ['cnc.dat', 'archive-mark.dat', 'cluster-mark.dat']) {
-    writeFileSync(join(PATHS.CORRUPT, name), 'damaged '.repeat(600));
+    writeFileSync(join(PATHS.CORRUPT, name), 'corrupt '.repeat(600));
   }
   const settings =
     'dir=DRIVER archive.dir=ARCHIVE archive.control.channel.enabled=false archive.segment.file.length=64k ipc.term.buffer.length=64k';

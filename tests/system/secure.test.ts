@@ -95,7 +95,7 @@ it.each(pairs)('drivers deliver all messages while a key is rotated: %j and %j',
     [a, b].every((node) => securityCounter(node, 'Security: trusted keys') === count);
   const [there, back] = [await stream(a, b), await stream(b, a)];
   await there('first messages');
-  await back('first answers');
+  await back('first responses');
   await aeronKey('new', 'next.key', ...MEMBER);
   await there('a third key', trust(3));
   const handshakeCount = securityCounter(b, 'Security: handshakes');

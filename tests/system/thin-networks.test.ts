@@ -121,7 +121,7 @@ describe('an identity provider', () => {
     const { provider, sign, statusOf } = await startWithProvider(first);
     // A busy machine may delay the fetch, which gives "not now", but never a rejection.
     const outcomeOf = (token: string) =>
-      until(async () => [await statusOf(token)].find((each) => each !== 503), 'a verdict');
+      until(async () => [await statusOf(token)].find((each) => each !== 503), 'a decision');
     expect(await outcomeOf(await sign())).toBe(200);
     const next = await newSigner(second);
     provider.keys.push(next.key);

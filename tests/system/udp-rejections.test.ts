@@ -79,7 +79,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
     );
     const [before, errors] = [ids(), aeron.countersReader.getCounterValue(SystemCounterId.ERRORS)];
     const error: unknown = await add(kind, channel).then(
-      (resource) => new Error(`not refused: ${resource}`),
+      (resource) => new Error(`not rejected: ${resource}`),
       (reason: unknown) => reason,
     );
     if (!(error instanceof RegistrationError)) {
@@ -167,7 +167,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
     expect([error.errorCode, error.message]).toEqual([errorCode, expect.stringContaining(words)]);
   });
 
-  onLinux('a broadcast address is refused', async () => {
+  onLinux('a broadcast address is rejected', async () => {
     const error = await rejection('publication', `aeron:udp?endpoint=255.255.255.255:${await freePort()}`);
     expect([error.errorCode, error.message]).toEqual(['GENERIC_ERROR', expect.stringContaining('EACCES')]);
   });

@@ -35,7 +35,7 @@ describe.each(['koffi', 'mmap-io'] as const)('with %s', (provider) => {
   const where = itUnless(problem);
 
   where(
-    `everything that is closed answers, and nothing crashes${problem === undefined ? '' : ` (${problem})`}`,
+    `everything that is closed responds, and nothing crashes${problem === undefined ? '' : ` (${problem})`}`,
     async () => {
       await withFixture(async (fixture) => {
         await using driver = await MediaDriver.launchEmbedded({ timerIntervalNs: '20ms' });

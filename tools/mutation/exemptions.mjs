@@ -106,13 +106,13 @@ const TOPICS = {
       within: '#mayAccessEvents',
       from: "'create'",
       to: '""',
-      reason: 'Without a case, it returns undefined and refuses.',
+      reason: 'Without a case, it returns undefined and rejects.',
     },
     {
       within: '#mayAccessEvents',
       from: "'publish'",
       to: '""',
-      reason: 'Without a case, it returns undefined and refuses.',
+      reason: 'Without a case, it returns undefined and rejects.',
     },
     {
       within: 'nameOf',
@@ -136,7 +136,7 @@ const TOPICS = {
       within: '#rejectionAtFullDisk',
       from: "decision.kind === 'entitled'",
       to: 'true',
-      reason: 'The row of any other verdict is undefined.',
+      reason: 'The row of any other decision is undefined.',
     },
     {
       within: '#rejectionAtFullDisk',

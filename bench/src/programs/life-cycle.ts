@@ -143,7 +143,7 @@ async function post(url: string, body: object): Promise<string> {
   });
   const text = await response.text();
   if (!response.ok) {
-    throw new Error(`etcd has refused a request: url=${url}: ${text}`);
+    throw new Error(`etcd has rejected a request: url=${url}: ${text}`);
   }
   return text;
 }

@@ -3,14 +3,14 @@
  * A bare member, which shows how fast a leadership transfer could be at best. It has the messages and syncs that Raft
  * needs for one, on a socket and a file that stay open. It expects no loss, and does not catch up after its restart.
  *
- *     call ─▶ append ─▶ appended ─▶ answer          SIGTERM ─▶ stand ─▶ ask ─▶ vote ─▶ leads
+ *     call ─▶ append ─▶ appended ─▶ response        SIGTERM ─▶ stand ─▶ ask ─▶ vote ─▶ leads
  */
 import { createSocket } from 'node:dgram';
 import { fdatasyncSync, openSync, writeSync } from 'node:fs';
 import { integer, text } from './arguments.ts';
 
 export interface FloorMessage {
-  readonly kind: 'call' | 'append' | 'appended' | 'answer' | 'stand' | 'ask' | 'vote' | 'leads';
+  readonly kind: 'call' | 'append' | 'appended' | 'response' | 'stand' | 'ask' | 'vote' | 'leads';
   readonly callId?: number;
   readonly clientPort?: number;
 }
@@ -46,7 +46,7 @@ function onMessage(message: FloorMessage, port: number): void {
     store(message);
     send({ ...message, kind: kind === 'append' ? 'appended' : 'vote' }, port);
   } else if (kind === 'appended') {
-    send({ ...message, kind: 'answer' }, clientPort);
+    send({ ...message, kind: 'response' }, clientPort);
   } else if (kind === 'vote' && !isLeader) {
     isLeader = true;
     send({ kind: 'leads' }, clientPort);

@@ -31,6 +31,6 @@ export function describeHardware({ processor, cores, memoryBytes, system } = atS
 
 export function describeMachine(): string {
   const { node, load } = atStart;
-  const quiet = load < 0.3 ? '' : ', which is not quiet: read ratios and processor time, not rates';
+  const quiet = load < 0.3 ? '' : ', which is not quiet: read ratios and CPU time, not throughput';
   return `${describeHardware()}, Node ${node}; load ${load.toFixed(1)}${quiet}`;
 }

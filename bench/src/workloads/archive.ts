@@ -75,7 +75,7 @@ function idleArchive(): Workload {
     metrics: [
       {
         id: 'archive.idle.cpu',
-        name: 'idle, processor',
+        name: 'idle, CPU',
         unit: '% of a core',
         isHigherBetter: false,
         targets: { '': { atMost: 1 } },

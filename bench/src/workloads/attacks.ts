@@ -10,7 +10,7 @@ const TITLES: Readonly<Record<AttackName, string>> = {
   flood: '500 connections pipeline long heads, without a token',
   reads: 'four callers follow 1,000 topics and hang up, again and again',
   message: '400,000 empty maps for 300 event streams',
-  bodies: 'ten callers without rights send incomplete bodies',
+  bodies: 'ten callers without permissions send incomplete bodies',
 };
 
 export const attacks: readonly Workload[] = Object.entries(process.platform === 'linux' ? TITLES : {}).map(

@@ -35,7 +35,7 @@ const busyCluster: Workload = {
     ...latencyMetrics('cluster.trip', 'round trip, 32 bytes', ROUND_TRIP_TARGETS),
     {
       id: 'cluster.rate',
-      name: 'answered messages, 32 bytes',
+      name: 'acknowledged messages, 32 bytes',
       unit: 'k msg/s',
       isHigherBetter: true,
       targets: { '': { ratio: 1.2 } },
@@ -190,7 +190,7 @@ const idleCluster: Workload = {
   metrics: [
     {
       id: 'cluster.idle.cpu',
-      name: 'idle, processor of the busiest member',
+      name: 'idle, CPU of the busiest member',
       unit: '% of a core',
       isHigherBetter: false,
       targets: { '': { atMost: 2 } },

@@ -48,7 +48,7 @@ function idleWorkload(
     metrics: [
       {
         id: `${id}.cpu`,
-        name: `${name}, processor`,
+        name: `${name}, CPU`,
         unit: '% of a core',
         isHigherBetter: false,
         ...(hasTarget ? { targets: { '': { atMost: 1 } } } : {}),

@@ -17,7 +17,7 @@ export const gateway: readonly Workload[] = [
   {
     ...workloadOf('start', [
       ['time', 'from the start of a process to a confirmed publish', 'ms', NEAR_NATS],
-      ['cpu', '  processor time', 'ms'],
+      ['cpu', '  CPU time', 'ms'],
       ['memory', '  resident memory', 'MiB', NEAR_NATS],
     ]),
     peers: [{ peer: 'NATS', run: (scale) => runJob('start', 'nats', scale) }],
@@ -25,9 +25,9 @@ export const gateway: readonly Workload[] = [
   workloadOf('bundle', [['length', 'the client for browsers, minified and with gzip', 'KiB', { atMost: 50 }]]),
   workloadOf('rates', [
     ['publish', 'publishing through the gateway of a follower, 1,000 in flight', RATE],
-    ['publishShare', '  divided by the rate over UDP', '×', { atLeast: 0.7 }],
+    ['publishShare', '  divided by the throughput over UDP', '×', { atLeast: 0.7 }],
     ['read', 'reading a backlog through that gateway', RATE],
-    ['readShare', '  divided by the rate over UDP', '×', { atLeast: 0.7 }],
+    ['readShare', '  divided by the throughput over UDP', '×', { atLeast: 0.7 }],
   ]),
   workloadOf('followers', [
     ['memory', '5,000 connections follow a topic: more memory of the member', 'MiB', { atMost: 200 }],

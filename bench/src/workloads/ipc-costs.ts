@@ -9,7 +9,7 @@ const ROWS = [
 ] as const;
 
 export const ipcCosts: readonly Workload[] = ROWS.map(({ kind, name, isQuick }) => ({
-  group: 'IPC, processor time of a message of 32 bytes',
+  group: 'IPC, CPU time of a message of 32 bytes',
   isQuick,
   metrics: [
     { id: `ipc.cost.${kind}`, name, unit: 'ns', isHigherBetter: false },

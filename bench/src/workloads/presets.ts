@@ -34,7 +34,7 @@ export const presets: readonly Workload[] = [
 function rates(length: number, names: readonly Preset[]): Workload {
   const id = (name: Preset): string => `preset.rate.${length}.${name}`;
   const rate = (name: Preset): Metric => {
-    return { id: id(name), name: `${name}: rate, ${length} bytes`, unit: 'k msg/s', isHigherBetter: true };
+    return { id: id(name), name: `${name}: throughput, ${length} bytes`, unit: 'k msg/s', isHigherBetter: true };
   };
   return {
     group: GROUP,

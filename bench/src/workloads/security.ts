@@ -20,7 +20,7 @@ export const security: readonly Workload[] = [
     metrics: [
       {
         id: 'secure.rate.1344',
-        name: 'rate, 1344 bytes',
+        name: 'throughput, 1344 bytes',
         unit: 'k msg/s',
         isHigherBetter: true,
         targets: { '': { ratio: 1 } },

@@ -21,7 +21,7 @@ function rate(mode: Mode): Workload {
   const id = `threads.rate.${mode}`;
   return {
     group: GROUP,
-    metrics: [{ id, name: `${mode}: rate, ${LENGTH} bytes`, unit: 'k msg/s', isHigherBetter: true }],
+    metrics: [{ id, name: `${mode}: throughput, ${LENGTH} bytes`, unit: 'k msg/s', isHigherBetter: true }],
     run: async (fixture) => ({ [id]: await udpRate(fixture, LENGTH, propertiesOf(mode)) }),
   };
 }
@@ -49,7 +49,7 @@ function idleDedicated(): Workload {
   return {
     group: GROUP,
     metrics: [
-      { id: `${id}.cpu`, name: 'DEDICATED: idle driver, processor', unit: '% of a core', isHigherBetter: false },
+      { id: `${id}.cpu`, name: 'DEDICATED: idle driver, CPU', unit: '% of a core', isHigherBetter: false },
       { id: `${id}.memory`, name: 'DEDICATED: idle driver, resident', unit: 'MB', isHigherBetter: false },
     ],
     run: (fixture) => fixture.withDriver(propertiesOf('DEDICATED'), (driver) => idle(id, fixture, driver)),

@@ -145,7 +145,7 @@ async function watch(member) {
     try {
       const { isReady, leadershipTermId, role } = await health();
       if (isReady) {
-        rmSync(bootstrapFile, { force: true }); // from now on, a damaged directory is repaired by the others
+        rmSync(bootstrapFile, { force: true }); // from now on, a corrupt directory is repaired by the others
       }
       if (isRemoved()) {
         member.kill('SIGTERM'); // an application may outlive its member
@@ -249,7 +249,9 @@ async function api(path, body) {
   const [response] = await once(call.end(body && JSON.stringify(body)), 'response');
   const text = Buffer.concat(await response.toArray()).toString();
   if (response.statusCode >= 300) {
-    const error = new Error(`the Kubernetes API refuses: path=${path} status=${response.statusCode} ${text}`);
+    const error = new Error(
+      `the Kubernetes API rejected the request: path=${path} status=${response.statusCode} ${text}`,
+    );
     throw Object.assign(error, { status: response.statusCode });
   }
   return JSON.parse(text);

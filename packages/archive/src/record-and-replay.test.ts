@@ -150,7 +150,7 @@ describeUnless(NOT_POSIX)('a recording', () => {
     fixture.record(publisher, RECORDING);
     publish(publisher, 1000);
     stopRecording();
-    const unknownPeer = fixture.newStream({ logFile: join(directory, 'stranger.logbuffer'), sessionId: 103 });
+    const unknownPeer = fixture.newStream({ logFile: join(directory, 'outsider.logbuffer'), sessionId: 103 });
     fixture.record(unknownPeer, RECORDING);
     fixture.settle();
     expect(fixture.recorderReplies.at(-1)).toMatchObject({

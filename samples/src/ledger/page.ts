@@ -69,7 +69,7 @@ export const PAGE = `<!doctype html>
     try {
       const response = await fetch(event.target.action, { method: 'POST', body });
       const { code, data, message } = await response.json();
-      result.value = response.ok ? 'done' : data === undefined ? message : 'refused: ' + code + ' ' + textOf(data);
+      result.value = response.ok ? 'done' : data === undefined ? message : 'rejected: ' + code + ' ' + textOf(data);
     } catch {
       result.value = 'There is no answer, so it may have happened or not. Check the events.';
     }

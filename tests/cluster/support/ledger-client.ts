@@ -65,7 +65,10 @@ export class LedgerClient implements AsyncDisposable {
    */
   async untilResponse(count = 2 * WINDOW): Promise<void> {
     const target = this.responseCount + count;
-    await this.#nodes.until(() => this.responseCount >= target || this.problem !== undefined, `${count} more answers`);
+    await this.#nodes.until(
+      () => this.responseCount >= target || this.problem !== undefined,
+      `${count} more responses`,
+    );
     this.#check();
   }
 
@@ -76,7 +79,7 @@ export class LedgerClient implements AsyncDisposable {
    */
   async checkMembers(memberIds = this.#nodes.memberIds): Promise<number> {
     const { confirmedCount } = this;
-    const name = await this.#nodes.until(() => this.#requestLedgers(), 'the answer to a request for the ledgers');
+    const name = await this.#nodes.until(() => this.#requestLedgers(), 'the response to a request for the ledgers');
     const paths = memberIds.map((id) => join(this.#nodes.ledgerDirectory, `${name}-${id}.json`));
     await this.#nodes.until(() => paths.every((path) => existsSync(path)), `members ${memberIds} catch up`);
     const [first = '', ...others] = paths.map((path) => readFileSync(path, 'utf8'));
@@ -164,12 +167,12 @@ export class LedgerClient implements AsyncDisposable {
     const [number = -1, place = -1] = message.text().split('@').map(Number);
     const period = this.#periods.findLast(({ firstNumber }) => firstNumber <= number);
     if (period === undefined || number !== period.nextResponse) {
-      this.problem ??= `answers are missing or doubled: expected=${period?.nextResponse} answer=${message.text()}`;
+      this.problem ??= `responses are missing or doubled: expected=${period?.nextResponse} response=${message.text()}`;
       return;
     }
     // After a leadership transfer the former leader keeps running, and its last responses may come late.
     if (place <= this.#lastPosition && period === this.#period) {
-      this.problem ??= `a confirmed message is lost: answer=${message.text()} confirmed=${this.#lastPosition}`;
+      this.problem ??= `a confirmed message is lost: response=${message.text()} confirmed=${this.#lastPosition}`;
     }
     period.nextResponse++;
     this.#lastPosition = Math.max(this.#lastPosition, place);

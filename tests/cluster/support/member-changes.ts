@@ -97,7 +97,10 @@ export class MemberChanges implements AsyncDisposable {
    */
   async check(): Promise<number> {
     const { length } = this.#calls;
-    await Promise.race([this.#loops, until(() => this.#calls.length > length + LOOP_COUNT, 'more answers', LIMIT_MS)]);
+    await Promise.race([
+      this.#loops,
+      until(() => this.#calls.length > length + LOOP_COUNT, 'more responses', LIMIT_MS),
+    ]);
     this.#isOver = true;
     await this.#loops;
     const calls = this.#calls.toSorted((left, right) => left.count - right.count);

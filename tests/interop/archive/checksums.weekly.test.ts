@@ -53,7 +53,7 @@ it.each(MODES)('recorded by an archive of kind %s, verified by one of kind %s', 
   await archive.replay('intact', recordingId, REPLAY_CHANNEL, REPLAY_STREAM_ID, { position: corrupt + FRAME_LENGTH });
   await client.consume('intact', behind);
   await client.closeSubscription('intact');
-  await client.addSubscription('damaged', REPLAY_CHANNEL, REPLAY_STREAM_ID);
+  await client.addSubscription('corrupt', REPLAY_CHANNEL, REPLAY_STREAM_ID);
   await archive.startReplay(recordingId, REPLAY_CHANNEL, REPLAY_STREAM_ID);
   // An older archive only logs the corruption, and names its offset in the bytes that it has read.
   const isTold = isKnown('checksum-error', JAVA_AERON_VERSION, to);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, this feature is tested by sim/archive/rights and the unit tests of control sessions.
+// In CI, this feature is tested by sim/archive/permissions and the unit tests of control sessions.
 /** Clients and archives of both implementations with an authenticator and an authorisation service. */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -75,7 +75,7 @@ describe.each(SIDES)('an archive of kind %s with a client of kind %s', (archiveK
       copier.archive.replicate(recordingId, CONTROL_STREAM_ID, archive.controlChannel, { encodedCredentials });
 
     await copy('somebody');
-    await eventually('refused', async () =>
+    await eventually('rejected', async () =>
       (await copier.archive.laterErrors()).some((text) => /REPLICATION_CONNECTION_FAILURE.*reject/.test(text)),
     );
     await copy('admin:secret');

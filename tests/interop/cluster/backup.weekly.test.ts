@@ -125,11 +125,11 @@ it(
       };
       {
         const errors: string[] = [];
-        await using _stranger = await ClusterBackup.launch({
+        await using _foreignBackup = await ClusterBackup.launch({
           ...options,
           errorHandler: ({ message }) => errors.push(message),
         });
-        await until(() => errors.join().includes('failed authentication'), 'the refusal');
+        await until(() => errors.join().includes('failed authentication'), 'the rejection');
       }
       {
         await using first = await ClusterBackup.launch({ ...options, credentialsSupplier });

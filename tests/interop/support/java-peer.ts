@@ -109,7 +109,7 @@ export class JavaPeer {
         const output = this.process.stderr.slice(-2000);
         reject(new Error(`${command}: the Java peer ${why} ${output}`));
       };
-      const timer = setTimeout(() => fail(`gave no answer within ${RESPONSE_DEADLINE_MS} ms`), RESPONSE_DEADLINE_MS);
+      const timer = setTimeout(() => fail(`gave no response within ${RESPONSE_DEADLINE_MS} ms`), RESPONSE_DEADLINE_MS);
       if (this.#hasEnded) {
         fail('has ended');
         return;

@@ -58,7 +58,7 @@ function caller(child: Child): (method: string, args: readonly unknown[]) => Pro
     const call = waiting.get(response.id);
     waiting.delete(response.id);
     if ('error' in response) {
-      call?.reject(Object.assign(new Error('refused'), response.error));
+      call?.reject(Object.assign(new Error('rejected'), response.error));
     } else {
       call?.resolve(response.value);
     }

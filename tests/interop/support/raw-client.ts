@@ -78,7 +78,7 @@ export class RawClient {
   async add(typeId: number, fields: readonly Field[]): Promise<bigint> {
     const response = await this.ask(typeId, fields);
     if (response.code !== undefined) {
-      throw new Error(`refused: typeId=${typeId} code=${response.code} ${response.text}`);
+      throw new Error(`rejected: typeId=${typeId} code=${response.code} ${response.text}`);
     }
     return response.correlationId;
   }
@@ -91,7 +91,7 @@ export class RawClient {
         responses.push(decoded(typeId, buffer, offset));
       }
     };
-    await eventually('an answer', () => {
+    await eventually('a response', () => {
       while (responses.length === 0 && this.#events.receive(onEvent) > 0) {
         // one at a time: what follows may be the response to the next command
       }

@@ -182,7 +182,7 @@ function accepted(
   const isKnown = result === BACK_PRESSURED || result === NOT_CONNECTED || result === ADMIN_ACTION || result === CLOSED;
   expectThat(isKnown, () => `unexpected result=${result} of ${publication}`);
   if (result === BACK_PRESSURED || result === NOT_CONNECTED) {
-    expectThat(position >= limit, () => `refused below the limit: position=${position} limit=${limit}`);
+    expectThat(position >= limit, () => `rejected below the limit: position=${position} limit=${limit}`);
   }
   return `result=${result}`;
 }

@@ -99,7 +99,7 @@ export function outcomesOf(trace: readonly string[], scope: 'all' | 'grave'): st
 }
 
 /** @throws if there is an assessment. */
-export function expectNoVerdict(outcomes: readonly string[]): void {
+export function expectNoAssessment(outcomes: readonly string[]): void {
   if (outcomes.length > 0) {
     throw new Error(`the product has misled its operator:\n${outcomes.join('\n')}`);
   }

@@ -12,7 +12,7 @@ import { createWriteList } from '../cluster-nodes/operator/writes.ts';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
 import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';
-import { expectNoVerdict, outcomesOf } from './check-output.ts';
+import { expectNoAssessment, outcomesOf } from './check-output.ts';
 import { EPISODES, type Episode, type Expectation, hinder } from './episodes.ts';
 import { claimsOf } from './parse-trace.ts';
 import { checkStateTransitions } from './state-transitions.ts';
@@ -34,7 +34,7 @@ export class DiagnosesRun implements SimulatedRun {
   readonly #episode: readonly [name: string, Episode];
   readonly #nodeCount: number;
   readonly #hasKeys: boolean;
-  readonly #verdicts: string[] = [];
+  readonly #assessments: string[] = [];
 
   constructor(seed: number) {
     this.#seed = seed;
@@ -73,7 +73,7 @@ export class DiagnosesRun implements SimulatedRun {
     }).catch((error) => {
       throw error instanceof SimulationFailure ? error.cause : error;
     });
-    expectNoVerdict([...this.#verdicts, ...outcomesOf(this.trace, 'all'), ...checkStateTransitions(this.trace)]);
+    expectNoAssessment([...this.#assessments, ...outcomesOf(this.trace, 'all'), ...checkStateTransitions(this.trace)]);
     return {
       steps: entryCount,
       virtualMs,
@@ -109,7 +109,7 @@ export class DiagnosesRun implements SimulatedRun {
       const claims = claimsOf(this.trace.slice(firstLine));
       for (const [nodes, code] of isPersistent ? expectations : []) {
         if (!claims.some((claim) => claim.code === code && nodes.some(({ host }) => host.name === claim.host))) {
-          this.#verdicts.push(`never reported: code=${code} memberIds=${nodes.map(({ id }) => id)}: ${name}`);
+          this.#assessments.push(`never reported: code=${code} memberIds=${nodes.map(({ id }) => id)}: ${name}`);
         }
       }
     };
@@ -118,7 +118,7 @@ export class DiagnosesRun implements SimulatedRun {
     for (const { host, isWarning, text } of episode.isHealthy ? claimsOf(this.trace.slice(firstLine)) : []) {
       // The hindered bootstrap may have left errors, which the next start rightly mentions.
       if (isWarning && !text.endsWith('[PREVIOUS_RUN_ERRORS]')) {
-        this.#verdicts.push(`false alarm: host=${host}: ${text}`);
+        this.#assessments.push(`false alarm: host=${host}: ${text}`);
       }
     }
     endFaults(cluster);

@@ -32,12 +32,12 @@ it.each([
 });
 
 it.each([
-  ['a late answer among five new members is no loss, and a member with a bug blames no peer', 25],
+  ['a late response among five new members is no loss, and a member with a bug blames no peer', 25],
   ['a correct restore with slow members needs no second one', 31],
   ['a copy that fails is no reason to salvage', 27],
   ['heavy loss is no proof of a wrong clock or MTU', 5],
   ['members with keys that start one after the other log no warning', 16],
-  ['a follower does not warn when its leader gives up after orderly stops of a majority', 1_798_936_312_560],
+  ['a follower does not warn when its leader gives up after graceful shutdowns of a majority', 1_798_936_312_560],
 ])(
   '%s @weekly',
   async (_, seed) => {

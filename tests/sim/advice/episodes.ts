@@ -87,7 +87,7 @@ export const EPISODES: Readonly<Record<string, Episode>> = {
       return last([[node], 'QUORUM_UNREACHABLE'], [others, 'MEMBER_UNREACHABLE']);
     },
   },
-  'a start that hears nobody': {
+  'a start that reaches no member': {
     hasKeys: true,
     async run({ cluster, node, others, last }) {
       await node.stop();
@@ -148,7 +148,7 @@ export const EPISODES: Readonly<Record<string, Episode>> = {
       return last([[node], 'WAITING_FOR_MEMBERS']);
     },
   },
-  'a damaged log while copies fail': {
+  'a corrupt log while copies fail': {
     async run({ cluster, node, others, last }) {
       const ports = others.map(({ address }) => Number(memberFromAddress(0, address).archiveEndpoint.split(':')[1]));
       await cluster.snapshot();
@@ -162,7 +162,7 @@ export const EPISODES: Readonly<Record<string, Episode>> = {
       await last();
     },
   },
-  'a damaged log beside a slow member': {
+  'a corrupt log beside a slow member': {
     async run({ cluster, node, others, last }) {
       await node.stop();
       corruptRecordings(node);
@@ -171,7 +171,7 @@ export const EPISODES: Readonly<Record<string, Episode>> = {
       await last([[node], 'REPAIR_NEEDED']);
     },
   },
-  'all logs are damaged': {
+  'all logs are corrupt': {
     run: (fixture) => withLostData(fixture, fixture.cluster.nodes, corruptRecordings, 'NO_INTACT_COPY'),
   },
   'the volumes of a majority are not mounted': {

@@ -23,7 +23,7 @@ const BLOCK_NEEDED = by(FILE_CORRUPTION, 'the advised repair brings them back');
 const ALL_NEED_BLOCK = by(FILE_CORRUPTION, 'continue after a repair of one of them');
 const TABLES_FULL = by('tests/sim/typed/full-tables.slow.test.ts', 'until an operator raises it');
 const HANG = by('tests/cluster/typed-hang.test.ts', 'a member names the entry, and skips it');
-const ONE_CALL = { exemption: 'The server works, and refuses one wrong call.' };
+const ONE_CALL = { exemption: 'The server works, and rejects one wrong call.' };
 const SETTING = { exemption: 'It is about an invalid setting.' };
 const HINT = { exemption: 'The command only shows more.' };
 
@@ -102,7 +102,7 @@ export const PROOFS: Readonly<Record<string, readonly (readonly [named: string, 
     ['set-limit', TABLES_FULL],
     ['set-limit', 'IDS_FULL'],
     ['set-limit', 'TOPICS_FULL'],
-    ['set-limit', { exemption: 'No call is refused: the failed message comes again.' }],
+    ['set-limit', { exemption: 'No call is rejected: the failed message comes again.' }],
     ['lag', HINT],
   ],
 };

@@ -270,7 +270,7 @@ const OTHER_FAILURES = {
     sizes: [1, 3],
     async provoke(site) {
       await site.shell(site.leader, 'aeron-typed CLUSTER_DIR set-limit topicDiskBytes 128k');
-      return await site.publish('refused').catch((error) => error);
+      return await site.publish('rejected').catch((error) => error);
     },
   },
   IDS_FULL: {

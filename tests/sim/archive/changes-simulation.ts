@@ -143,7 +143,7 @@ export class ChangesSimulation implements SimulatedRun {
   async #confirm(model: Model): Promise<void> {
     const waiting = this.#member.client.awaitDurable(model.recordingId, model.messages.at(-1)?.end ?? 0);
     const position = await this.#fixture.settle(
-      waiting.catch((error: Error) => void this.#log.note('refused', error.message)),
+      waiting.catch((error: Error) => void this.#log.note('rejected', error.message)),
     );
     model.durablePosition = position ?? model.durablePosition;
   }
@@ -221,7 +221,7 @@ export class ChangesSimulation implements SimulatedRun {
       old: random.pick(this.#copies).get(name),
     };
     const kind = random.pick(['flipped', 'flipped', 'cut', 'emptied', 'deleted', 'old', 'old'] as const);
-    this.#log.note('damage', `${name} ${kind} ${offset}`);
+    this.#log.note('corruption', `${name} ${kind} ${offset}`);
     this.#member.replaceFile(name, kinds[kind]);
     return name;
   }

@@ -34,14 +34,14 @@ const rejecting = (async () => {
 
 /** Each callback of the API, by what happens to its result. An interface counts as one. */
 const CALLBACKS = {
-  'a promise is refused, as the tests below show': `
+  'a promise is rejected, as the tests below show': `
     Agent AppVersionValidator BlockHandler ChannelUri.transformAlias Checksum ClaimWriter Cluster.asQuery
     ClusterClient.query ClusterClient.request ClusterClock ClusterConnectOptions.correlationIdOf ClusteredService
     ClusteredService.minReaderVersion
     CongestionControlSupplier ConsensusModuleExtension ControlledFragmentHandler CounterFilter CredentialsSupplier
     DriverDirectory.readCounters DriverSuppliers.receiveEndpointLoss DriverSuppliers.sendEndpointLoss EgressListener
     FlowControlSupplier FragmentHandler NameResolverSupplier RawBlockHandler ReservedValueSupplier`,
-  'isApproved refuses all but true': 'AuthorisationService TerminationValidator',
+  'isApproved rejects all but true': 'AuthorisationService TerminationValidator',
   'a promise is awaited': `
     AeronRunCallback ArchiveToolContext.promptToContinue ArchiveToolContext.confirm Authenticator ConsumeOptions.loadCheckpoint
     RequestHandler WritablePublication openOnce`,

@@ -137,7 +137,7 @@ const OPERATOR = none('it is a command of an operator to a running member, with 
 export const CALLS: Readonly<Record<string, Row>> = {
   ...each('OpenOnce.get OpenOnce.close', none('it only passes on the calls of the user, whose rows apply')),
   ...each('Aeron.connect Aeron.run ArchiveClient.connect ClusterClient.connect connect ServedMember.connect', CONNECT),
-  'DriverDirectory.isDriverActive': none('a missing driver is its answer, and it needs no client'),
+  'DriverDirectory.isDriverActive': none('a missing driver is its response, and it needs no client'),
   'Aeron.addPublication': call((fixture) => () => fixture.aeron.addPublication(IPC, 2)),
   'Aeron.addExclusivePublication': call((fixture) => () => fixture.aeron.addExclusivePublication(IPC, 3)),
   'Aeron.addSubscription': call((fixture) => () => fixture.aeron.addSubscription(IPC, 4)),
@@ -145,7 +145,7 @@ export const CALLS: Readonly<Record<string, Row>> = {
   'Aeron.addStaticCounter': call((fixture) => () => fixture.aeron.addStaticCounter(1001, 'static', 1)),
   'Aeron.nextSessionId': call((fixture) => () => fixture.aeron.nextSessionId(5)),
   'Aeron.addRequester': call((fixture) => () => fixture.aeron.addRequester(requestChannels(fixture))),
-  'Aeron.addResponder': call((fixture) => () => fixture.aeron.addResponder(requestChannels(fixture), () => 'answer')),
+  'Aeron.addResponder': call((fixture) => () => fixture.aeron.addResponder(requestChannels(fixture), () => 'response')),
   'Aeron.flush': call((fixture) => () => fixture.aeron.flush(), { delivers: DELIVERY }),
   ...closing('Aeron', DELIVERY),
 
@@ -193,7 +193,7 @@ export const CALLS: Readonly<Record<string, Row>> = {
   }),
   'Responder.finished': call(
     async (fixture) => {
-      const responder = await fixture.aeron.addResponder(requestChannels(fixture), () => 'answer');
+      const responder = await fixture.aeron.addResponder(requestChannels(fixture), () => 'response');
       return () => responder.finished;
     },
     { fair: ONCE },

@@ -197,9 +197,9 @@ it('a responder that drains responds to the requests that it is handling', async
   await fixture.until(() => reply !== undefined);
   const drained = responder.drain();
   await fixture.advance(20);
-  reply?.('answer');
+  reply?.('response');
   await fixture.settle(drained);
-  expect([(await fixture.settle(response, 5)).text(), responder.isClosed, errors]).toEqual(['answer', true, []]);
+  expect([(await fixture.settle(response, 5)).text(), responder.isClosed, errors]).toEqual(['response', true, []]);
 });
 
 it('a requester that stops reading delays no other', async () => {

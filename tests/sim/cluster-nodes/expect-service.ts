@@ -24,5 +24,5 @@ export async function expectService(
       return cluster.nowMs - startMs;
     }
   }
-  throw new Error(`the cluster does not answer: limitMs=${limitMs}`);
+  throw new Error(`the cluster does not respond: limitMs=${limitMs}`);
 }

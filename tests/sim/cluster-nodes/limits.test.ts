@@ -23,7 +23,7 @@ it.each(variants([3, 5, 7], (nodes) => nodes === 7))(
       }
       await expectService(cluster, client);
       cluster.nodes.find(({ role }) => role === 'FOLLOWER')?.losePower();
-      await expect(expectService(cluster, client, 1000)).rejects.toThrow('does not answer');
+      await expect(expectService(cluster, client, 1000)).rejects.toThrow('does not respond');
       for (const node of cluster.nodes) {
         node.losePower();
       }
@@ -93,7 +93,7 @@ it('members whose disks are all full at the same time lose nothing, and serve ag
         client.offer(`${cluster.nowMs} ${'x'.repeat(5000)}`);
         await cluster.advance(5);
       }
-      await expect(expectService(cluster, client, 3000)).rejects.toThrow('does not answer');
+      await expect(expectService(cluster, client, 3000)).rejects.toThrow('does not respond');
       await cluster.recover();
       await expectService(cluster, client);
       await cluster.snapshot();
@@ -116,7 +116,7 @@ it('with a storage reserve, full members accept no messages, but keep sessions, 
     expect(cluster.leader?.errors.at(-1)?.message).toContain('disk space is low, so the cluster accepts no messages');
     cluster.leader?.kill();
     await cluster.snapshot();
-    await expect(expectService(cluster, client, 4000)).rejects.toThrow('does not answer');
+    await expect(expectService(cluster, client, 4000)).rejects.toThrow('does not respond');
     await cluster.recover();
     await expectService(cluster, client);
     expect(client.session?.clusterSessionId).toBe(sessionId);

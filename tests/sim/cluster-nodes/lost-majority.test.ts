@@ -147,7 +147,7 @@ it('the dry run shows which survivor has an acknowledged call that neither knows
     expect(await (await connect()).add()).toBe(3);
   }));
 
-it.each(variants(['purged', 'damaged', 'intact'], (log) => log === 'damaged'))(
+it.each(variants(['purged', 'corrupt', 'intact'], (log) => log === 'corrupt'))(
   'a survivor with a corrupt snapshot needs salvage unless the log before it is intact: %s',
   (log) =>
     simulateService({ service, stepMs: 8 }, async ({ cluster, connect }) => {
@@ -164,7 +164,7 @@ it.each(variants(['purged', 'damaged', 'intact'], (log) => log === 'damaged'))(
       cluster.nodes.map((node) => node.kill());
       cluster.permitLoss();
       survivor.disk.flipBit('/data/archive/1-0.rec', 40);
-      if (log === 'damaged') {
+      if (log === 'corrupt') {
         survivor.disk.flipBit('/data/archive/0-0.rec', 40);
       }
 

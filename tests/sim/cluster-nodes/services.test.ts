@@ -17,7 +17,7 @@ function service(): ClusteredService {
     },
     onSessionOpen(session) {
       if (session.responseStreamId === REJECTED_STREAM_ID) {
-        session.send('refused');
+        session.send('rejected');
         cluster.closeSession(session.id);
       }
     },

@@ -18,7 +18,7 @@ const failuresOf = ({ errors }: SimulatedNode) => errors.filter(({ message }) =>
 
 it.each<[string, (cluster: SimulatedCluster) => void]>([
   [
-    'a tenth of a processor each and a round trip of 150 ms',
+    'a tenth of a CPU each and a round trip of 150 ms',
     (cluster) => [cluster.delay(75), cluster.nodes.map((node) => node.limitCpu(0.1))],
   ],
   ['a round trip of 1.2 s', (cluster) => cluster.delay(600)],

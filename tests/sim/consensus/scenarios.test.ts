@@ -85,7 +85,7 @@ it('does not count the longer log of a returning leader as a copy of the new one
 
   // Member 2 reports how long its log is. It must discard its own entries before its position means anything.
   cluster.start(2);
-  cluster.until('an answer of member 2', () => cluster.isApplied(entry));
+  cluster.until('a response of member 2', () => cluster.isApplied(entry));
   expect(cluster.has(2, entry)).toBe(true);
   expect(lost.some((each) => cluster.has(2, each))).toBe(false);
 

@@ -49,7 +49,7 @@ export const MUTATIONS = [
   'keys',
   'lists',
   'stowaways',
-  'kept-answers',
+  'retained-responses',
   'logged-queries',
 ] as const;
 /** These make a call invalid. They hit only some steps, so that the others still build something up. */
@@ -120,7 +120,7 @@ export class HostileCaller {
         }
       }
     }
-    this.#cluster.note(`the attack ends: length=${this.length} answers=${[...this.codes].join(' ')}`);
+    this.#cluster.note(`the attack ends: length=${this.length} responses=${[...this.codes].join(' ')}`);
   }
 
   #choose(name: BuiltInName, { mutations, isGreedy }: Attack): RequestMaker {
@@ -139,7 +139,7 @@ export class HostileCaller {
     const extra = mutations.includes('unknown-field') ? { extra: PADDING } : {};
     return (id, known) => {
       const call = { id, name, traceparent: undefined, input: { ...inputOf(known), ...extra } };
-      const oldestPendingId = mutations.includes('kept-answers') ? 0 : Math.max(0, id - WAVE_COUNT);
+      const oldestPendingId = mutations.includes('retained-responses') ? 0 : Math.max(0, id - WAVE_COUNT);
       const idempotencyKey = mutations.includes('keys') ? String(id >> 1).padEnd(255, 'k') : null;
       return requestFields(
         kind === 'query'

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A finding of the scenario `rights`: the commands of a snapshot timed out behind those that change counters. */
+/** A finding of the scenario `permissions`: the commands of a snapshot timed out behind those that change counters. */
 import type { Attack } from './hostile-caller.ts';
 import { PermissionsRun } from './permissions-run.ts';
 

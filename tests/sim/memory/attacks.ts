@@ -30,8 +30,8 @@ export async function leaveResponsesUnread(world: SimulatedWorld, sizes: MemoryS
   }
   const takenBytes = driver.usedBytes() - idleBytes;
   const details = `takenBytes=${takenBytes} quotaBytes=${quotaBytes} askedBytes=${3 * count * responseLength}`;
-  expectThat(takenBytes <= quotaBytes, () => `unread answers pass the quota of their peer: ${details}`);
-  expectThat(takenBytes >= responseLength, () => `no answer was written: ${details}`);
+  expectThat(takenBytes <= quotaBytes, () => `unread responses pass the quota of their peer: ${details}`);
+  expectThat(takenBytes >= responseLength, () => `no response was written: ${details}`);
 
   honest.push(driver.add(repliesTo('10.0.0.7', '8m')));
   for (const stream of honest) {
@@ -39,7 +39,7 @@ export async function leaveResponsesUnread(world: SimulatedWorld, sizes: MemoryS
   }
   // When the peer reads again, each of its streams is served.
   driver.until(
-    'the answers',
+    'the responses',
     () => {
       for (const stream of unread) {
         stream.send(responseLength, stream.sentLength === 0 ? 1 : 0);

@@ -294,7 +294,7 @@ export class ClientNode {
     }
     const { model } = follower;
     const isCut = model.isRevoked || this.#dependencies.world.nowNs <= model.coolDownUntilNs;
-    if (subscriber.isClosing || this.aeron.isClosed || !subscriber.wishes.isTether || isCut) {
+    if (subscriber.isClosing || this.aeron.isClosed || !subscriber.requirements.isTether || isCut) {
       return;
     }
     expectThat(!model.isOpen, () => `image of an open stream went: ${image}`);
@@ -309,7 +309,7 @@ export class ClientNode {
     for (const add of waiting) {
       if (!this.#collect(add)) {
         const isLate = this.isServed && this.driver.state === 'live' && nowNs - add.waitsSinceNs > RESPONSE_TIMEOUT_NS;
-        expectThat(!isLate, () => `${this.name} got no answer: ${add.kind} ${add.registrationId}`);
+        expectThat(!isLate, () => `${this.name} got no response: ${add.kind} ${add.registrationId}`);
         this.pending.push(add);
       }
     }
@@ -321,7 +321,7 @@ export class ClientNode {
       const hasResponded = this.#take(add);
       expectThat(
         !hasResponded || add.rejection === undefined,
-        () => `not refused: ${add.kind} refusal=${add.rejection}`,
+        () => `not rejected: ${add.kind} rejection=${add.rejection}`,
       );
       this.isKnown ||= hasResponded;
       return hasResponded;
@@ -331,14 +331,14 @@ export class ClientNode {
       }
       if (error instanceof RegistrationError && error.errorCode === 'STORAGE_SPACE') {
         const hasLostRoom = this.#dependencies.wasDiskFullSince(add.sentNs);
-        expectThat(hasLostRoom && add.kind !== 'subscription', () => `refused although there was room: ${error}`);
+        expectThat(hasLostRoom && add.kind !== 'subscription', () => `rejected although there was capacity: ${error}`);
         return true;
       }
       if (error instanceof InvariantViolation || !isAeronError(error, 'REGISTRATION') || add.rejection === undefined) {
         throw error;
       }
       const { message } = error;
-      expectThat(add.rejection.test(message), () => `refused with other words than ${add.rejection}: ${message}`);
+      expectThat(add.rejection.test(message), () => `rejected with other words than ${add.rejection}: ${message}`);
       return true;
     }
   }

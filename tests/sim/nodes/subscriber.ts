@@ -27,7 +27,7 @@ const PADDING_TYPE = 0;
 
 export class Subscriber {
   readonly registrationId: number;
-  readonly wishes: SubscriberOptions;
+  readonly requirements: SubscriberOptions;
   /** Image id → its follower. */
   readonly followers = new Map<number, ImageFollower>();
   /** Undefined until the driver has responded. */
@@ -38,19 +38,22 @@ export class Subscriber {
 
   constructor(registrationId: number, requirements: SubscriberOptions) {
     this.registrationId = registrationId;
-    this.wishes = requirements;
+    this.requirements = requirements;
   }
 
   wants(model: StreamModel): boolean {
-    const { streamId, sessionId } = this.wishes;
+    const { streamId, sessionId } = this.requirements;
     return streamId === model.info.streamId && (sessionId === undefined || sessionId === model.info.sessionId);
   }
 
   onAvailable(image: Image, model: StreamModel): void {
     expectThat(!this.followers.has(image.correlationId), () => `image came twice: ${image}`);
-    expectThat(this.wants(model), () => `image that was not asked for: ${image} wishes=${JSON.stringify(this.wishes)}`);
+    expectThat(
+      this.wants(model),
+      () => `image that was not asked for: ${image} requirements=${JSON.stringify(this.requirements)}`,
+    );
     model.imageCount++;
-    this.followers.set(image.correlationId, new ImageFollower(image, model, this.wishes.mayLose));
+    this.followers.set(image.correlationId, new ImageFollower(image, model, this.requirements.mayLose));
   }
 
   onUnavailable(image: Image): ImageFollower {

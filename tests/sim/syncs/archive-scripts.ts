@@ -86,17 +86,17 @@ export const RECORDING_SCRIPTS: readonly Script[] = [
   ),
 
   inModes(
-    'the loss of confirmed messages is reported as damage',
+    'the loss of confirmed messages is reported as corruption',
     { protected: ['recording-sync.ts #pollMarker startSync'] },
     async (archive, cuts) => {
       await archive.begin();
       await archive.store('a');
       eraseFrom(archive, 0);
-      cuts.confirm(' damaged');
+      cuts.confirm(' corrupt');
       await archive.store('b');
       await archive.rest();
       eraseFrom(archive, 1);
-      cuts.confirm('a damaged');
+      cuts.confirm('a corrupt');
     },
   ),
 
@@ -116,7 +116,7 @@ export const RECORDING_SCRIPTS: readonly Script[] = [
       await cuts.change('a{7}bb', () => archive.fixture.stopArchive());
       if (mode === 'protected') {
         archive.corruption = (disk) => [CATALOG, SECOND_SEGMENT].map((path) => disk.loseFile(path));
-        cuts.confirm('a{7}b damaged');
+        cuts.confirm('a{7}b corrupt');
       }
     },
   ),
@@ -171,7 +171,7 @@ export const RECORDING_SCRIPTS: readonly Script[] = [
   }),
 
   inModes(
-    'a confirmation whose sync has failed does not look like damage',
+    'a confirmation whose sync has failed does not look like corruption',
     { protected: ['recording-sync.ts resetSyncMarker syncData'] },
     async (archive, cuts) => {
       await archive.begin();
@@ -199,15 +199,15 @@ export const RECORDING_SCRIPTS: readonly Script[] = [
     },
   ),
 
-  inModes('damage that a start has found is never forgotten', { protected: [] }, async (archive, cuts) => {
+  inModes('corruption that a start has found is never forgotten', { protected: [] }, async (archive, cuts) => {
     await archive.begin();
     await archive.store('a');
     await archive.store('b');
     await archive.restart('lost', () => {
       archive.fixture.host.disk.file('write', FIRST_SEGMENT).flip(FRAME_LENGTH + 100, 1);
-      cuts.confirm('a damaged');
+      cuts.confirm('a corrupt');
     });
-    cuts.confirm('a damaged');
+    cuts.confirm('a corrupt');
   }),
 
   inModes(

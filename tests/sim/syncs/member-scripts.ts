@@ -78,7 +78,7 @@ function watchServiceFile(cuts: PowerCuts, directory: string) {
     if (finish(findIncompleteFiles(files, directory, [file])).length > 0) {
       return 'known to be incomplete';
     }
-    return finish(inspectFile(files, directory, file)).corrupt.length > 0 ? 'damaged unnoticed' : 'whole';
+    return finish(inspectFile(files, directory, file)).corrupt.length > 0 ? 'corrupt unnoticed' : 'whole';
   });
   return { ...machine, file, bytes, source };
 }
@@ -166,7 +166,7 @@ export const MEMBER_SCRIPTS: readonly Script[] = [
     },
   },
   {
-    title: 'a member does not forget that it has lost data, and keeps the damaged file',
+    title: 'a member does not forget that it has lost data, and keeps the corrupt file',
     needs: ['member-files.ts #rewrite replaceFile'],
     async run(cuts) {
       const { host, platform } = watchMember(cuts);

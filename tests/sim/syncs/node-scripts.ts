@@ -43,7 +43,7 @@ function readPoints({ files }: Platform): string {
   for (const part of points.flatMap(partsOf)) {
     parts.read(part);
   }
-  return [...points.map(({ id }) => id), ...corruptIds.map((id) => `${id} damaged`)].join();
+  return [...points.map(({ id }) => id), ...corruptIds.map((id) => `${id} corrupt`)].join();
 }
 
 /** Counts the sets of snapshots that the record lists. @throws if their recordings or the log before them are lost. */

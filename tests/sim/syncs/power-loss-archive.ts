@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A real archive whose power is cut at each step. Its state is a string with one letter for each message, such as
- * `--aab,cc` for two recordings. A dash is a message before the start position. ` damaged` follows a recording whose
+ * `--aab,cc` for two recordings. A dash is a message before the start position. ` corrupt` follows a recording whose
  * corruption is known, and ` unused` ends the string if a segment file belongs to no recording.
  */
 import type { ArchiveClient, ArchiveOptions } from '@aeron/archive';
@@ -110,7 +110,7 @@ function readArchive(platform: SimulatedPlatform, config: ArchiveConfig): string
       const content = message.buffer.getUtf8(message.offset, message.length);
       text += content === messageOf(content.charAt(0)) ? content.charAt(0) : '?';
     }
-    return corruption === undefined ? text : `${text} damaged`;
+    return corruption === undefined ? text : `${text} corrupt`;
   });
   const hasUnused = [...store.list()].some(([recordingId, [first = 0]]) => {
     const recording = catalog.find(recordingId);

@@ -300,7 +300,7 @@ export class Application {
       if (error instanceof InvariantViolation || !(isTransient || isGone)) {
         throw error;
       }
-      this.#dependencies.note(`${this.name}: refused ${error.message}`);
+      this.#dependencies.note(`${this.name}: rejected ${error.message}`);
       end.forget();
       end.retryNs = this.#dependencies.world.nowNs + RETRY_NS;
     }

@@ -57,10 +57,10 @@ it('rejects each kind of socket that listens, if security is required', async ()
   world.addSubscription(node, 'aeron:udp?endpoint=127.0.0.1:4000');
   const subscription = world.addSubscription(node, 'aeron:udp?control-mode=manual');
   const adding = subscription.addDestination('aeron:udp?endpoint=10.0.0.1:4000');
-  await expect(world.settle('refusal', adding)).rejects.toThrow(REJECTION);
+  await expect(world.settle('rejection', adding)).rejects.toThrow(REJECTION);
 
   const gossip = await start({ securityRequired: true, resolverName: 'a', resolverInterface: '0.0.0.0:8050' });
-  gossip.world.until('refusal', () => gossip.node.errors.length > 0);
+  gossip.world.until('rejection', () => gossip.node.errors.length > 0);
   expect(gossip.node.errors).toEqual([expect.stringContaining(REJECTION)]);
 });
 

@@ -131,7 +131,7 @@ function checkReceived(publication: PublicationEnd, { route, wish: requirements,
   const follower = [...(subscriber?.followers.values() ?? [])].find((each) => each.model === model);
   expectThat(follower !== undefined, () => `no image: ${details()} ${publication.publisher?.publication}`);
   const missing = follower.missing();
-  expectThat(missing === undefined, () => `never heard: ${JSON.stringify(missing)} ${details()} ${follower.image}`);
+  expectThat(missing === undefined, () => `never received: ${JSON.stringify(missing)} ${details()} ${follower.image}`);
 }
 
 async function publishMore(simulation: UdpSimulation): Promise<void> {

@@ -168,7 +168,7 @@ export class UdpWorld {
 
   #respond<T>(what: string, poll: () => T | null): T {
     let found: T | null = null;
-    this.until(`answer for ${what}`, () => {
+    this.until(`response for ${what}`, () => {
       found = poll();
       return found !== null;
     });

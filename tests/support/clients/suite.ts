@@ -126,7 +126,7 @@ export const SUITE: Readonly<Record<string, (client: Shop, name: string) => Prom
     same(await failureOf(client.topic(name, { create: false })), 'UNKNOWN_TOPIC not-applied');
     same(await failureOf(client.count(name, { signal: AbortSignal.abort() })), 'ABORTED not-applied');
   },
-  async 'a message that is too long for this server is refused, and the next one is stored'(client, name) {
+  async 'a message that is too long for this server is rejected, and the next one is stored'(client, name) {
     const topic = await client.topic(name);
     const results = await Promise.all([failureOf(topic.publish(new Uint8Array(200 * 1024))), topic.publish('short')]);
     same(results, ['INVALID_INPUT not-applied', { offset: 0, isDuplicate: false }]);

@@ -79,7 +79,7 @@ export class HonestCaller {
   /** @returns the duration. A call that fails counts as one that has timed out. */
   async call(): Promise<number> {
     const startMs = performance.now();
-    const late = sleep(CALL_TIMEOUT_MS, 'no answer', { ref: false });
+    const late = sleep(CALL_TIMEOUT_MS, 'no response', { ref: false });
     const failure = await Promise.race([this.#callOnce().catch(String), late]);
     if (failure === undefined) {
       return performance.now() - startMs;

@@ -118,7 +118,7 @@ export class RoleProcess extends Child {
   async ask(message: number | string): Promise<unknown> {
     this.process.send(message);
     const failed = this.ended.then(() =>
-      Promise.reject(new Error(`a child process has ended before it answered: pid=${this.pid}: ${this.stderr}`)),
+      Promise.reject(new Error(`a child process has ended before it responded: pid=${this.pid}: ${this.stderr}`)),
     );
     return (await Promise.race([once(this.process, 'message'), failed]))[0];
   }

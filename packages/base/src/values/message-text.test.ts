@@ -9,8 +9,8 @@ it('keeps any value whole, and never takes a field from a value', () => {
   fc.assert(
     fc.property(parts, parts, (pathParts, remarkParts) => {
       const [path, remark] = [pathParts.join(''), remarkParts.join('')];
-      const message = withFields`${remark} is damaged: path=${path} (peerId=${2}). Set --level=${'warn'}`;
-      expect(message.text).toBe(`${remark} is damaged: path=${path} (peerId=2). Set --level=warn`);
+      const message = withFields`${remark} is corrupt: path=${path} (peerId=${2}). Set --level=${'warn'}`;
+      expect(message.text).toBe(`${remark} is corrupt: path=${path} (peerId=2). Set --level=warn`);
       expect(message.fields).toEqual({ path, peerId: 2 });
     }),
   );

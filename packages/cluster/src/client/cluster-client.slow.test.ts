@@ -77,14 +77,14 @@ describe('a ClusterClient', () => {
     const client = connecting({
       credentialsSupplier: {
         encodedCredentials: () => Buffer.from('user'),
-        onChallenge: (challenge) => Buffer.from(`answer to ${Buffer.from(challenge)}`),
+        onChallenge: (challenge) => Buffer.from(`response to ${Buffer.from(challenge)}`),
       },
     });
     const { correlationId, encodedCredentials } = await first().awaitConnectRequest();
     expect(Buffer.from(encodedCredentials).toString()).toBe('user');
     await first().send('Challenge', { correlationId, clusterSessionId: 1, encodedChallenge: Buffer.from('who?') });
     await fixture.until(() => first().credentials.length === 1);
-    expect(first().credentials).toEqual(['answer to who?']);
+    expect(first().credentials).toEqual(['response to who?']);
     client.catch(() => undefined);
   });
 
@@ -154,7 +154,7 @@ describe('a ClusterClient', () => {
   });
 
   const REACTIONS: [string, (correlationId: number | bigint) => unknown][] = [
-    ['does not answer', () => undefined],
+    ['does not respond', () => undefined],
     ['begins an election', (id) => first().respond(id, 'CLOSED', { detail: 'election' })],
     ['names a dead leader', (id) => first().respond(id, 'REDIRECT', { leaderMemberId: 2, detail: '2=localhost:9' })],
   ];
@@ -265,8 +265,8 @@ describe('a ClusterClient', () => {
   it('finds a response behind messages that a loop has not read', async () => {
     const client = await connected();
     client.messages();
-    const request = client.request('', (message) => message.text() === 'answer');
-    expect(await responsesTo([request], [...new Array(100).fill('event'), 'answer'])).toEqual(['answer']);
+    const request = client.request('', (message) => message.text() === 'response');
+    expect(await responsesTo([request], [...new Array(100).fill('event'), 'response'])).toEqual(['response']);
   });
 
   it('backs off while the service closes its sessions, and abandons the request that causes it', async () => {

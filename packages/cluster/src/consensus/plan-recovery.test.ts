@@ -216,7 +216,7 @@ describe('the assessment of a disk', () => {
   it.each<[string, Partial<DiskInfo>]>([
     ['base without a log', { log: undefined }],
     ['base beyond the log', { base: { logPosition: 5000, recordingIds: [5] } }],
-    ['damage without a base', { ...unread, logCorruption: { reason, isEndKnown: true } }],
+    ['corruption without a base', { ...unread, logCorruption: { reason, isEndKnown: true } }],
     ['term without a base', { base: undefined }],
   ])('asserts that there is no %s', (_, info) => {
     expect(() => assessDisk({ ...whole, ...info })).toThrow(expect.objectContaining({ name: 'AssertionError' }));

@@ -42,8 +42,8 @@ describe('messages of older schema versions', () => {
     [3, 28, 0],
     [4, 32, 0x7f7f7f7f],
   ])('ControlResponse of version %i', (version, blockLength, protocolVersion) => {
-    const response = received(new ControlResponseFlyweight(), version, blockLength, 'refused');
-    expect(response).toMatchObject({ version: protocolVersion, errorMessage: 'refused' });
+    const response = received(new ControlResponseFlyweight(), version, blockLength, 'rejected');
+    expect(response).toMatchObject({ version: protocolVersion, errorMessage: 'rejected' });
   });
 
   it.each([

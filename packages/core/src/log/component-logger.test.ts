@@ -85,7 +85,7 @@ it('each line of a message has time and level, and no control character', () => 
 
 it.each([
   ['a bug', new TypeError('x is undefined'), true],
-  ['refused settings', new ConfigurationError('the port is missing'), false],
+  ['rejected settings', new ConfigurationError('the port is missing'), false],
   ['a deliberate end', new AgentTerminationError('this release is too old'), false],
   ['data of a newer release', new AeronError('FORMAT_TOO_NEW', 'templateId=1999'), false],
 ])('the exit of a server has a stack only for a bug: %s', (_, cause, hasStack) => {

@@ -49,7 +49,7 @@ function rejectionOf(work: () => unknown): AeronError {
     }
     throw error;
   }
-  throw new Error('not refused');
+  throw new Error('not rejected');
 }
 
 /** The columns of a line of the table, as text. */

@@ -148,7 +148,7 @@ describe('the intervals', () => {
     const gossip = newGossip();
     const ann = gossip.start('ann');
     gossip.run(0.1 * S);
-    const { datagrams } = gossip.world.platform('stranger', {});
+    const { datagrams } = gossip.world.platform('outsider', {});
     const socket = datagrams.open({ bind: { family: 'IPv4', address: '0.0.0.0', port: 0 } });
     gossip.world.step(10e6);
     const buffer = AtomicBuffer.allocate(1024);
@@ -257,7 +257,7 @@ describe('names from unknown hosts', () => {
   function listener() {
     const gossip = newGossip();
     const ann = gossip.start('ann');
-    const { datagrams } = gossip.world.platform('stranger', {});
+    const { datagrams } = gossip.world.platform('outsider', {});
     const socket = datagrams.open({ bind: { family: 'IPv4', address: '0.0.0.0', port: 0 } });
     gossip.run(0.1 * S);
     const target = { family: 'IPv4', address: gossip.addressOf('ann'), port: GOSSIP_PORT } as const;

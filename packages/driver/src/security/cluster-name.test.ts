@@ -18,7 +18,7 @@ it.each(CASES)('a forwarded client reaches only the cluster that its key names: 
   const client = fixture.open('a', [shop, ...peersAt(row.client)]);
   const member = fixture.open('b', [node, ...peersAt(row.member)], { audience: 'clients', isPublishedToClients: true });
   const called = { ...member.address, address: row.address };
-  fixture.world.host('stranger', { addresses: [row.address] });
+  fixture.world.host('outsider', { addresses: [row.address] });
   fixture.tap.onDatagram = (datagram) => {
     const isFromClient = datagram.target.address === row.address;
     fixture.tap.inject({ ...datagram, ...(isFromClient ? { target: member.address } : { source: called }) });

@@ -52,10 +52,10 @@ const sentBy = ({ tap }: SecureFixture, { address }: SocketAddress) =>
 describe('a session', () => {
   it('carries datagrams in both directions, 32 bytes longer and unreadable', () => {
     const { scene: fixture, tap, a, b } = connected();
-    b.send('a secret answer', a.address);
+    b.send('a secret response', a.address);
     fixture.elapse(2);
-    expect([a.received, a.sources]).toEqual([['a secret answer'], ['10.0.0.2:4000']]);
-    expect(tap.seen.at(-1)?.content.length).toBe('a secret answer'.length + 32);
+    expect([a.received, a.sources]).toEqual([['a secret response'], ['10.0.0.2:4000']]);
+    expect(tap.seen.at(-1)?.content.length).toBe('a secret response'.length + 32);
     expect(tap.seen.filter(({ content }) => /hello|secret/.test(Buffer.from(content).toString('latin1')))).toEqual([]);
   });
 
@@ -578,7 +578,7 @@ describe('keys', () => {
 
   it.each([
     ['renew a session', Kind.INITIATION],
-    ['answer a handshake', Kind.RESPONSE],
+    ['respond to a handshake', Kind.RESPONSE],
   ])('with addresses do not %s from elsewhere', (_, movedKind) => {
     const { scene: fixture, tap, keys, a, b } = pair();
     const [moved, other] = movedKind === Kind.INITIATION ? [a, b] : [b, a];

@@ -13,7 +13,7 @@ it.each([3, 100, 9000, 40_000])('the replay window agrees with a set, with jumps
     const counter = Math.max(0, random.chance(0.1) ? edge : highest + random.nextBetween(-2 * jump, jump));
     const isFresh = !seen.has(counter) && highest - counter <= REPLAY_WINDOW_LENGTH;
     if (window.isFresh(counter) !== isFresh) {
-      throw new Error(`wrong answer: counter=${counter} highest=${highest} isFresh=${isFresh}`);
+      throw new Error(`wrong response: counter=${counter} highest=${highest} isFresh=${isFresh}`);
     }
     if (isFresh) {
       window.accept(counter);

@@ -43,7 +43,7 @@ describe('the value of a message', () => {
   });
 
   it.each<[string, Schema, unknown]>([
-    ['refuses its output', Parsed, '1'],
+    ['rejects its output', Parsed, '1'],
     ['changes a number again', v.object({ cents: after(v.number(), (euros) => 100 * euros) }), { cents: 1 }],
     ['changes a date again', after(v.date(), (date) => new Date(date.getTime() + 1)), new Date(0)],
     ['changes bytes again', after(v.instance(Uint8Array), (bytes) => bytes.map((each) => each + 1)), Uint8Array.of(1)],

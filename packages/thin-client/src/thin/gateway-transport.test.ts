@@ -284,7 +284,7 @@ describe('a token', () => {
   });
 
   it.each<[string, TokenSource, ControlFrame, number]>([
-    ['a refused string', 't', EXPIRED, 1],
+    ['a rejected string', 't', EXPIRED, 1],
     ['a function whose tokens are all revoked', () => 't', REVOKED, expect.any(Number)],
     ['that of another caller', () => 't', accepted('bank'), 2],
   ])('fails all calls if it is %s', async (_, token, reply, attemptCount) => {

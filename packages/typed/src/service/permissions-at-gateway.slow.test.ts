@@ -100,7 +100,7 @@ const IN_CI = [
   'a key without a right',
   'a grant of publish',
   'a grant of read and consume',
-  'all rights on all topics',
+  'all permissions on all topics',
   'anybody in a cluster without keys',
   'a principal with a grant',
   "'admin' allows",

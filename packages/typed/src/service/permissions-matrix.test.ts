@@ -43,7 +43,7 @@ function expectationOf({ name, subject }: Case, code: string): ReturnType<typeof
     const fullDisk = REJECTED_AT_FULL_DISK.includes(name) ? 'DISK_FULL' : 'passes';
     return { validation: 'passes', fullDisk, ...asQuery, log: 'ok', isInvalid: false };
   }
-  const rejection = name === 'announce' ? 'no answer' : code;
+  const rejection = name === 'announce' ? 'no response' : code;
   return { validation: rejection, fullDisk: rejection, ...asQuery, log: rejection, isInvalid: true };
 }
 

@@ -126,7 +126,7 @@ describe('grants', () => {
     const { bob } = start();
     const standbys = [{ ageMs: 5 }, { ageMs: 5, mayWait: false }, { ageMs: 0 }];
     const codes = standbys.map((standby) => codeOf(bob.askStandby(messageFor(bob, 'aeron.read'), standby)));
-    expect(codes).toEqual(['no answer', 'FORBIDDEN', 'FORBIDDEN']);
+    expect(codes).toEqual(['no response', 'FORBIDDEN', 'FORBIDDEN']);
   });
 });
 

@@ -4,7 +4,7 @@ import type { Snapshot } from './snapshot.ts';
 
 it('replaces the names of topics and consumers, and keeps their plots', () => {
   const topic = 'acme/billing/dead';
-  const problems = ['the peer at 10.0.0.1:9003 is refused [CLUSTER_PEER_REJECTED]'];
+  const problems = ['the peer at 10.0.0.1:9003 is rejected [CLUSTER_PEER_REJECTED]'];
   const member = { problems, sessions: [], topics: [{ name: topic }], consumers: [{ topic, name: 'audit' }] };
   const empty = {
     machine: '',

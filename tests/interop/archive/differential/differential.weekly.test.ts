@@ -72,7 +72,7 @@ async function compare(seed: number, ours: ObservedArchive, java: ObservedArchiv
     if (!isDeepStrictEqual(actual, { ...expected, failure: undefined })) {
       const errors = [...ours.directory.lastErrors, ...java.directory.lastErrors];
       process.stderr.write(
-        `seed ${seed}, with the answers of Java Aeron:\n${[...transcript, ...errors].join('\n')}\nend of seed ${seed}\n`,
+        `seed ${seed}, with the responses of Java Aeron:\n${[...transcript, ...errors].join('\n')}\nend of seed ${seed}\n`,
       );
       expect(actual).toEqual(expected);
       throw new Error(`both archives: ${expected.failure}`);

@@ -23,7 +23,7 @@ export async function rejectionBy(operation: Promise<unknown>): Promise<Rejectio
     }
     throw error;
   }
-  throw new Error('the archive did not refuse');
+  throw new Error('the archive did not reject');
 }
 
 /** The error code of a rejection. @throws as `rejectionBy`. */

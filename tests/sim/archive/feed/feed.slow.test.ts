@@ -271,7 +271,7 @@ describe('a publication with autoRecover', () => {
       notRecorded('position=128'),
     );
     expect(reports).toContainEqual(notRecorded('not connected to the archive'));
-    expect(publication.offer('refused')).toBe(CLOSED);
+    expect(publication.offer('rejected')).toBe(CLOSED);
   });
 
   it.each(['600ms', '850ms'] as const)(

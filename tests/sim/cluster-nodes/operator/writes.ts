@@ -57,7 +57,7 @@ export class WriteChecker {
     if (incarnationId !== this.incarnationId) {
       if (this.#promised === undefined || this.#endedIds.has(incarnationId)) {
         throw new Error(
-          `two groups answer writes: sender=${sender} incarnationIds=${this.incarnationId},${incarnationId}`,
+          `two groups acknowledge writes: sender=${sender} incarnationIds=${this.incarnationId},${incarnationId}`,
         );
       }
       this.#endedIds.add(this.incarnationId);
@@ -67,7 +67,7 @@ export class WriteChecker {
     }
     const lost = this.completed.filter((each) => !writes.includes(each));
     if (lost.length > 0) {
-      throw new Error(`answered writes are lost: sender=${sender} incarnationId=${incarnationId} writes=${lost}`);
+      throw new Error(`acknowledged writes are lost: sender=${sender} incarnationId=${incarnationId} writes=${lost}`);
     }
     this.completed = [...this.completed, write];
     this.responseCount++;

@@ -85,7 +85,7 @@ export class ReleaseOperator {
     }
     const { version, change, kind } = this.#plan;
     const needsShutdown = kind === 'sbe' && change === 'rule' && method === 'rolling';
-    ok(rejection === undefined || version !== 'right' || needsShutdown, `a right release is refused: ${rejection}`);
+    ok(rejection === undefined || version !== 'right' || needsShutdown, `a right release is rejected: ${rejection}`);
     this.#note(`ends with ${[...new Set(this.#codes)].sort().join('+')}`);
     this.#isOver = true;
   }
@@ -144,11 +144,11 @@ export class ReleaseOperator {
     for (let count = 0, rejection = firstRejection; rejection !== undefined; count++) {
       const text = rejection;
       const [fix] = FIXES.find(([, words]) => words.test(text)) ?? [];
-      ok(fix !== undefined, `a refusal names no remedy: ${text}`);
-      ok(count < MAX_FIX_COUNT, `the remedies do not end the refusals: ${text}`);
+      ok(fix !== undefined, `a rejection names no fix: ${text}`);
+      ok(count < MAX_FIX_COUNT, `the fixes do not end the rejections: ${text}`);
       // The operator is slow, so that members have the time to do harm.
       await this.#cluster.advance(this.#random.pick([0, 500, 8000]));
-      this.#note(`remedy: ${fix}`);
+      this.#note(`fix: ${fix}`);
       const rejected = last;
       if (fix === 'newer snapshot' && this.#shop.isReadableByOld()) {
         last = 'old-accepting';
@@ -217,7 +217,7 @@ export class ReleaseOperator {
 
   async #verify(): Promise<void> {
     const completed = await Promise.all(Array.from(this.confirmed.keys(), (seat) => this.#bookSeat(seat, 0)));
-    ok(!completed.includes(false), 'the cluster does not answer in the end');
+    ok(!completed.includes(false), 'the cluster does not respond in the end');
   }
 
   #note(action: string): void {

@@ -23,7 +23,7 @@ it.each([4, 7])('seed %i keeps all acknowledged sales', async (seed) => {
 });
 
 it.each<[string, ReleasePlan, string[]]>([
-  ['a new SBE field behind a switch needs no remedy', RIGHT, ['ends with new']],
+  ['a new SBE field behind a switch needs no fix', RIGHT, ['ends with new']],
   [
     'the previous build is redeployed unchanged',
     { ...RIGHT, rollbackAfter: 3, rollbackMethod: 'shutdown' },
@@ -32,17 +32,17 @@ it.each<[string, ReleasePlan, string[]]>([
   [
     'a rollback of all members at once is rejected while the feature flag is on',
     { ...RIGHT, change: 'message', rollbackAfter: 4, rollbackMethod: 'at once' },
-    ['rollback', 'remedy: newer snapshot', 'ends with new'],
+    ['rollback', 'fix: newer snapshot', 'ends with new'],
   ],
   [
     'without a declaration, a rollback of all members at once is rejected too',
     { ...RIGHT, change: 'message', declaresReader: false, rollbackAfter: 4, rollbackMethod: 'at once' },
-    ['rollback', 'remedy: newer snapshot', 'ends with new'],
+    ['rollback', 'fix: newer snapshot', 'ends with new'],
   ],
   [
     'without a declaration, it needs the setting',
     { ...RIGHT, declaresReader: false, rollbackAfter: 3, rollbackMethod: 'shutdown' },
-    ['rollback', 'remedy: newer snapshot', 'ends with old-accepting'],
+    ['rollback', 'fix: newer snapshot', 'ends with old-accepting'],
   ],
   [
     'the previous build of a typed service is redeployed unchanged',
@@ -50,16 +50,16 @@ it.each<[string, ReleasePlan, string[]]>([
     ['rollback', 'ends with old'],
   ],
   [
-    'old code that skips messages refuses a new snapshot format',
+    'old code that skips messages rejects a new snapshot format',
     { ...RIGHT, change: 'snapshot', rollbackAfter: 5 },
-    ['rollback', 'remedy: newer snapshot', 'ends with new'],
+    ['rollback', 'fix: newer snapshot', 'ends with new'],
   ],
   [
     'a new SBE field without a switch is undone @weekly',
     { ...RIGHT, version: 'patch' },
-    ['remedy: undo', 'ends with old'],
+    ['fix: undo', 'ends with old'],
   ],
-  ['a renamed table is refused @weekly', RENAMED, ['remedy: restore', 'ends with old']],
+  ['a renamed table is rejected @weekly', RENAMED, ['fix: restore', 'ends with old']],
 ])('%s', async (_, plan, expected) => {
   const { actions } = await new ReleaseRun(1, plan).run();
   expect([...actions.keys()].slice(1)).toEqual(expected);

@@ -95,7 +95,7 @@ async function corruptTopic(
   const hitCount = corruption === cut || corruption === lose ? writes.length : NEARBY_COUNT;
   if (lostCount > (hasOtherCopy || hasBackup ? 0 : hitCount)) {
     throw new Error(
-      `the damage costs too much: lostCount=${lostCount} hasOtherCopy=${hasOtherCopy} hasBackup=${hasBackup}`,
+      `the corruption costs too much: lostCount=${lostCount} hasOtherCopy=${hasOtherCopy} hasBackup=${hasBackup}`,
     );
   }
 }

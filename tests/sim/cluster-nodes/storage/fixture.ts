@@ -101,7 +101,7 @@ export class StorageClusterFixture {
       return await work;
     } catch (cause) {
       const freeLengths = this.cluster.nodes.map(volumeOf).map(({ capacity, used }) => capacity - used);
-      throw new Error(`no way back to service: ${what} fails: freeLengths=${freeLengths}: ${cause}`, { cause });
+      throw new Error(`service cannot be restored: ${what} fails: freeLengths=${freeLengths}: ${cause}`, { cause });
     }
   }
 

@@ -107,7 +107,9 @@ async function fillUp(site: StorageClusterFixture, name: string): Promise<void> 
   await cluster.advance(cluster.random.nextInt(2 * SETTLE_MS));
   const freeLengths = cluster.nodes.map(volumeOf).map(({ capacity, used }) => capacity - used);
   if (code !== 'DISK_FULL' || 2 * freeLengths.filter((length) => length < UNIT_LENGTH).length > freeLengths.length) {
-    throw new Error(`no way back to service: growth has not stopped in time: code=${code} freeLengths=${freeLengths}`);
+    throw new Error(
+      `service cannot be restored: growth has not stopped in time: code=${code} freeLengths=${freeLengths}`,
+    );
   }
 }
 

@@ -73,7 +73,7 @@ export class StorageOperator {
       ) {
         acceptedIncarnation = ACCEPT_ADVICE.exec(text)?.[1];
       } else if (crashCount === this.#site.crashCount) {
-        throw new Error(`no way back to service: the backup of a healthy server fails: ${text}`);
+        throw new Error(`service cannot be restored: the backup of a healthy server fails: ${text}`);
       }
     }
   }
@@ -100,7 +100,9 @@ export class StorageOperator {
     const line = /backup is complete.*/.exec(result.text)?.[0] ?? '';
     const logPosition = figureOf('logPosition', line);
     if (result.isDone && logPosition < acknowledgedPosition) {
-      throw new Error(`a point lacks answered entries: acknowledgedPosition=${acknowledgedPosition}: ${result.text}`);
+      throw new Error(
+        `a point lacks acknowledged entries: acknowledgedPosition=${acknowledgedPosition}: ${result.text}`,
+      );
     }
     if (result.isDone && this.#isReplaced && options.acceptedIncarnation === undefined) {
       throw new Error(`a backup takes another cluster unasked: ${result.text}`);
@@ -147,7 +149,7 @@ export class StorageOperator {
       model.giveUp(name, ({ offset }) => offset >= firstOffset && offset < nextOffset);
     }
     if (await isCorrupt()) {
-      throw new Error(`no way back to service: the topic is damaged after accept-loss: topic=${name}`);
+      throw new Error(`service cannot be restored: the topic is corrupt after accept-loss: topic=${name}`);
     }
     return losses.reduce((sum, { firstOffset, nextOffset }) => sum + nextOffset - firstOffset, 0);
   }
@@ -216,7 +218,7 @@ export class StorageOperator {
     } else if (point !== undefined && text.includes('To roll back to a backup')) {
       await this.restore(point, site.cluster.nodes);
     } else {
-      throw new Error(`no way back to service: salvage fails: ${text}`);
+      throw new Error(`service cannot be restored: salvage fails: ${text}`);
     }
   }
 

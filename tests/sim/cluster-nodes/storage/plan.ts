@@ -21,10 +21,10 @@ const EPISODE_NAMES = [
   'start-with-wrong-clock',
   'emptied-server',
   'rolled-back-disks',
-  'damage-on-one',
-  'damage-in-other-places',
-  'damage-on-all',
-  'damaged-recording',
+  'corrupt-one',
+  'corrupt-other-positions',
+  'corrupt-all',
+  'corrupt-recording',
 ] as const;
 const MODIFIERS = ['one-member', 'three-members', 'crashes', 'no-crashes', 'programs', 'no-programs'];
 
@@ -32,14 +32,14 @@ export type EpisodeName = (typeof EPISODE_NAMES)[number];
 
 const NEEDED_NODES: Partial<Record<EpisodeName, number>> = {
   'small-member': 3,
-  'damage-on-one': 3,
-  'damage-in-other-places': 3,
-  'damaged-recording': 1,
+  'corrupt-one': 3,
+  'corrupt-other-positions': 3,
+  'corrupt-recording': 1,
 };
 
 /** The checker of the programs allows no loss but that of a restore, and no jump of cluster time. */
 const WITHOUT_PROGRAMS: readonly EpisodeName[] = [
-  'damaged-recording',
+  'corrupt-recording',
   'emptied-server',
   'rolled-back-disks',
   'start-with-wrong-clock',

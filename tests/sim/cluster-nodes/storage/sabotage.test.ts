@@ -35,17 +35,22 @@ const SABOTAGES: readonly (readonly [string, EpisodeName, RegExp, () => unknown]
     /a complete point does not restore.*missing=precious/,
     ignoreThePoint,
   ],
-  ['a command that loses more than it says', 'damage-on-all', /no way back to service.*messages are lost/, hideTheLoss],
+  [
+    'a command that loses more than it says',
+    'corrupt-all',
+    /service cannot be restored.*messages are lost/,
+    hideTheLoss,
+  ],
   [
     'a command that does nothing',
-    'damage-on-all',
-    /no way back to service: the topic is damaged/,
+    'corrupt-all',
+    /service cannot be restored: the topic is corrupt/,
     () => jest.spyOn(commandOf(TOPIC_COMMANDS, 'accept-loss'), 'run').mockResolvedValue(),
   ],
   [
     'a leader that ignores the disks',
     'fill-by-publishing',
-    /no way back to service/,
+    /service cannot be restored/,
     () => jest.spyOn(StorageReserve.prototype, 'decide').mockReturnValue(),
   ],
 ];

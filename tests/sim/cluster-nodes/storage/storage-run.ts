@@ -56,10 +56,10 @@ const EPISODES: Readonly<
   'emptied-server': backUpEmptiedServer,
   'rolled-back-disks': rollBackAllDisks,
   'start-with-wrong-clock': startWithWrongClock,
-  'damage-on-one': corruptOne,
-  'damage-in-other-places': corruptOtherPositions,
-  'damage-on-all': corruptAll,
-  'damaged-recording': corruptRecording,
+  'corrupt-one': corruptOne,
+  'corrupt-other-positions': corruptOtherPositions,
+  'corrupt-all': corruptAll,
+  'corrupt-recording': corruptRecording,
 };
 const STEP_MS = 16;
 const CRASH_COUNT = 3;

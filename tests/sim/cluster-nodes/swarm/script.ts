@@ -406,7 +406,7 @@ export class Script {
         new Set(nodes.map(({ services }) => JSON.stringify(services.map(({ state }) => state)))).size === 1,
     );
     if (load.conflict !== undefined && !this.#supervisor.permitsLoss) {
-      throw new Error(`an answered message was lost: ${load.conflict}`);
+      throw new Error(`an acknowledged message was lost: ${load.conflict}`);
     }
   }
 

@@ -6,7 +6,7 @@ import { type SimulatedCluster, SimulationFailure, simulate } from '@aeron/clust
 import { MemoryPool } from '@aeron/core/internal-testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import type { Properties } from '../../../settings/row.ts';
-import { expectNoVerdict, outcomesOf } from '../../advice/check-output.ts';
+import { expectNoAssessment, outcomesOf } from '../../advice/check-output.ts';
 import { Attacker } from '../../attacker.ts';
 import { HOSTILE_PROPERTIES } from '../../hostile/hostile-fixture.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
@@ -82,7 +82,7 @@ export class SwarmRun implements SimulatedRun {
     }).catch((error) => {
       throw error instanceof SimulationFailure ? error.cause : error;
     });
-    expectNoVerdict(outcomesOf(this.trace, 'grave'));
+    expectNoAssessment(outcomesOf(this.trace, 'grave'));
     const { load, actions } = script;
     if (attacker !== undefined) {
       attacker.check();

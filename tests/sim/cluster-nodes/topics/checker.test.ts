@@ -75,7 +75,7 @@ const FORGERIES: readonly (readonly [string, FindingKind, RegExp, (history: Hist
     (history) => pairOf(history, () => true).map((each) => Object.assign(callOf(history, each), { id: 'same' })),
   ],
   [
-    'a refused message in the topic',
+    'a rejected message in the topic',
     'not-applied',
     /is in the topic/,
     (history) => Object.assign(callOf(history, remainsOf(history).messages[0] as Seen), { outcome: 'not-applied' }),
@@ -158,7 +158,7 @@ const FORGERIES: readonly (readonly [string, FindingKind, RegExp, (history: Hist
         redeliveryReason: undefined,
       }),
   ],
-  ['a healthy key that stands still', 'stalled', /key=healthy/, (history) => delete healthyOf(history).done],
+  ['a healthy key that stalls', 'stalled', /key=healthy/, (history) => delete healthyOf(history).done],
   ['a repeat without a reason', 'false repeat', /its reason/, (history) => repeatHealthy(history, 1, undefined)],
   ['a repeat with a wrong reason', 'false repeat', /its reason/, (history) => repeatHealthy(history, 1, 'failed')],
   [

@@ -61,7 +61,7 @@ it('notices a stored message whose call is reported as not applied', () => {
   replace(Calls.prototype, 'command', async (command, name, input, ...args) => {
     const result = await command(name, input, ...args);
     const isHit = name === 'aeron.publish' && result[0] % 7 === 0;
-    return isHit ? Promise.reject(Object.assign(new Error('refused'), { outcome: 'not-applied' })) : result;
+    return isHit ? Promise.reject(Object.assign(new Error('rejected'), { outcome: 'not-applied' })) : result;
   });
   return expectFinding(/^not-applied: /m);
 });

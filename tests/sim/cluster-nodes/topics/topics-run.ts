@@ -14,7 +14,7 @@ import { requireCorrect } from '../../../support/topics/checker.ts';
 import type { History, TopicPlan } from '../../../support/topics/history.ts';
 import type { WorkloadClient } from '../../../support/topics/program.ts';
 import { TopicWorkload } from '../../../support/topics/workload.ts';
-import { expectNoVerdict, outcomesOf } from '../../advice/check-output.ts';
+import { expectNoAssessment, outcomesOf } from '../../advice/check-output.ts';
 import { Gateways } from '../../gateway/gateways.ts';
 import type { SimulatedRun } from '../../scenarios.ts';
 import type { RunSummary } from '../../simulation.ts';
@@ -127,7 +127,7 @@ export class TopicsRun implements SimulatedRun {
     }).catch((error) => {
       throw error instanceof SimulationFailure ? error.cause : error;
     });
-    expectNoVerdict(outcomesOf(this.trace, 'grave'));
+    expectNoAssessment(outcomesOf(this.trace, 'grave'));
     const history = this.history as History;
     requireCorrect(history);
     for (const { code } of history.errors) {

@@ -69,7 +69,7 @@ const ELECTOR: Fields<Elector> = {
   name: ({ name }) => name,
   ...exempt(TIMING, 'sinceMs', 'randomDelayMs', 'stoppedLeaderId'),
   skipped: JAVA,
-  rejection: 'A refusal fails the search.',
+  rejection: 'A rejection fails the search.',
 };
 
 const FOLLOWER: Fields<Follower> = {

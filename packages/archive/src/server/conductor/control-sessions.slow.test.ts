@@ -38,7 +38,7 @@ class Questioner implements Authenticator {
 
   onChallengedSession(session: SessionProxy): void {
     const response = this.#completed.get(session.sessionId);
-    if (response === 'answer') {
+    if (response === 'response') {
       session.authenticate(bytes('somebody'));
     } else if (response !== undefined) {
       session.reject();
@@ -72,7 +72,7 @@ describe('authentication', () => {
   });
 
   it.each([
-    ['answer', ControlResponseCode.OK],
+    ['response', ControlResponseCode.OK],
     ['guess', ControlResponseCode.ERROR],
   ])('challenges a client: the response %s', async (response, expected) => {
     const fixture = await ArchiveFixture.open({ authenticator: new Questioner() });
@@ -100,7 +100,7 @@ describe('authentication', () => {
     const fixture = await ArchiveFixture.open({ authenticator: new Questioner() });
     const client = await RawArchiveClient.open(fixture);
     client.controlSessionId = Number((await client.challengeTo(client.offerConnect())).controlSessionId);
-    for (const response of ['guess', 'answer']) {
+    for (const response of ['guess', 'response']) {
       client.send('ChallengeResponse', { encodedCredentials: bytes(response) });
     }
     await fixture.until(() => client.poll() === 0 && client.received.some(({ name }) => name === 'ControlResponse'));
@@ -122,7 +122,7 @@ describe('authentication', () => {
       'rejects its promise after it accepted',
       () => ({ onConnectedSession: async (s) => s.authenticate(bytes('a')) && fail() }),
     ],
-    ['accepts after it refused', () => ({ onConnectedSession: (s) => [s.reject(), s.authenticate(bytes('a'))] })],
+    ['accepts after it rejected', () => ({ onConnectedSession: (s) => [s.reject(), s.authenticate(bytes('a'))] })],
     ['gives no principal', () => ({ onConnectedSession: (s) => s.authenticate('admin' as never) })],
     ['returns false', () => ({ onConnectRequest: () => false })],
     ['resolves with an error', () => ({ onConnectRequest: async () => new Error('unknown user') })],

@@ -299,7 +299,7 @@ describe('awaitDurable of a recording without protection', () => {
   });
 });
 
-describe('damage', () => {
+describe('corruption', () => {
   it('of any byte of a frame is found', async () => {
     await open({ segmentFileLength: '64k' });
     await record();

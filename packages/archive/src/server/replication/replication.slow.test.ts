@@ -178,7 +178,7 @@ describe('a replication', () => {
   it.each([
     ['an unknown source recording', { srcRecordingId: 99 }, 'UNKNOWN_RECORDING'],
     ['a source archive that does not exist', { srcControlChannel: 'aeron:udp?endpoint=localhost:8199' }, FAILED],
-    ['credentials that the source archive refuses', { encodedCredentials: new Uint8Array([1]) }, FAILED],
+    ['credentials that the source archive rejects', { encodedCredentials: new Uint8Array([1]) }, FAILED],
     ['reads that are shorter than a frame may be', { fileIoMaxLength: 100 }, 'GENERIC'],
     ['a live stream of a recording that has stopped', { liveDestination: 'aeron:udp?endpoint=localhost:0' }, 'GENERIC'],
   ] as const)('reports why it failed: %s', async (_name, wrong, expected) => {

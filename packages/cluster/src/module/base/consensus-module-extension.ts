@@ -19,7 +19,7 @@ import type { ClusterRole, SessionCloseReason } from '../../state/service-log-st
  * @source aeron-cluster/ConsensusModuleExtension
  */
 export interface ConsensusModuleExtension {
-  /** As `ClusteredService.minReaderVersion`, but it can't be a function. */
+  /** Like `ClusteredService.minReaderVersion`, but it can't be a function. */
   readonly minReaderVersion?: string | undefined;
   /**
    * Called when the member starts.

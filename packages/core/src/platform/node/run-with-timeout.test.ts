@@ -6,7 +6,7 @@ import { runWithTimeout } from './run-with-timeout.ts';
 const block = (): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
 const NO_THREAD_TIMES = existsSync('/proc/thread-self/schedstat')
   ? undefined
-  : 'the test needs the processor time of a single thread';
+  : 'the test needs the CPU time of a single thread';
 
 itUnless(NO_THREAD_TIMES)('a run that got no CPU time is retried', () => {
   let runCount = 0;

@@ -91,7 +91,7 @@ async function withGateway(
           return result;
         }
       }
-      throw new Error('the token gets no verdict');
+      throw new Error('the token gets no decision');
     };
     await test({ tokens, change, outcomeOf });
   } finally {

@@ -7,7 +7,7 @@ import { serveInputChecks } from './input-checks.ts';
 
 it('the schema for a long input over HTTP has a timeout', async () => {
   const { rules } = defineService({ version: 1 }).command('put', v.pipe(v.string(), v.regex(/^(a+)+$/)), () => 1);
-  const checkChannel = 'input checks with a time limit';
+  const checkChannel = 'input checks with a timeout';
   const end = serveInputChecks({ checkChannel }, rules);
   const channel = new BroadcastChannel(checkChannel);
   const check = async (input: string) => {

@@ -5,8 +5,8 @@ const NEVER = undefined;
 
 it.each<[string, (second: number) => number | undefined, { isProxied?: true; isPaused?: true }, number | undefined]>([
   ['a dead machine', () => 1, {}, 11],
-  ['a dead machine with many unread answers', () => 1, { isPaused: true }, 11],
-  ['a dead machine behind a tunnel that acknowledges some answers', (second) => second >> 2, {}, 11],
+  ['a dead machine with many unread responses', () => 1, { isPaused: true }, 11],
+  ['a dead machine behind a tunnel that acknowledges some responses', (second) => second >> 2, {}, 11],
   ['a dead machine behind a proxy that acknowledges many', (second) => second, { isProxied: true }, 11],
   ['a blocked client, of whose keep-alives some are lost', (second) => Math.floor(0.7 * second), {}, NEVER],
   ['a blocked client whose machine dies', (second) => Math.min(second, 60), {}, 66],

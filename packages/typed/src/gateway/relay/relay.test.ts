@@ -42,7 +42,7 @@ function start() {
       send(frame: Uint8Array) {
         const control = decodeControlFrame(frame);
         peer.bufferedLength += frame.length;
-        received.push(control?.type === 'rejected' ? control.code : (control?.type ?? 'answer'));
+        received.push(control?.type === 'rejected' ? control.code : (control?.type ?? 'response'));
       },
       pause: () => received.push('pause'),
       resume: () => received.push('resume'),
@@ -117,7 +117,7 @@ it('closes a connection whose unread responses keep growing', () => {
   const { leader, connect } = start();
   const { heard: received } = connect('ann');
   Array.from({ length: 40 }, () => leader.onResponse(1, new Uint8Array(1024 ** 2)));
-  expect(received.filter((each) => each !== 'answer')).toEqual(['ready', 'pause', 'LIMIT_REACHED', 'close']);
+  expect(received.filter((each) => each !== 'response')).toEqual(['ready', 'pause', 'LIMIT_REACHED', 'close']);
 });
 
 it('bounds the memory of empty requests that wait', () => {

@@ -5,7 +5,7 @@ import java.util.Arrays;
 
 /**
  * The Java side of the benchmark: the same programs as in bench/src/programs, with the same arguments (name=value) and the
- * same answers, one JSON object on standard output.
+ * same responses, one JSON object on standard output.
  */
 public final class Programs
 {

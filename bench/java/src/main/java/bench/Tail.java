@@ -19,12 +19,12 @@ import java.util.Scanner;
  */
 final class Tail
 {
-    private static final long PATIENCE_NS = 60_000_000_000L;
+    private static final long TIMEOUT_NS = 60_000_000_000L;
 
     private final IdleStrategy idleStrategy = new BackoffIdleStrategy();
     private final AeronCluster cluster;
     private final UnsafeBuffer message;
-    /** Answers come in the order of the calls. */
+    /** Responses come in the order of the calls. */
     private int answered;
 
     private Tail(final Arguments arguments)
@@ -35,7 +35,7 @@ final class Tail
             .ingressChannel("aeron:udp")
             .ingressEndpoints(arguments.text("ingress"))
             .egressChannel("aeron:udp?endpoint=localhost:0")
-            .messageTimeoutNs(PATIENCE_NS)
+            .messageTimeoutNs(TIMEOUT_NS)
             .egressListener((sessionId, timestamp, buffer, offset, length, header) -> answered++));
     }
 
@@ -71,7 +71,7 @@ final class Tail
             {
                 timesMs[timed] = (elapsedNs - timed * intervalNs) / 1e6;
             }
-            if (elapsedNs - timed * intervalNs > PATIENCE_NS)
+            if (elapsedNs - timed * intervalNs > TIMEOUT_NS)
             {
                 throw new IllegalStateException("a call has no answer: index=" + timed);
             }

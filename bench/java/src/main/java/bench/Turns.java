@@ -7,7 +7,7 @@ import io.aeron.Publication;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 
-/** Sends and receives by turns in one thread, and takes the processor time of each. */
+/** Sends and receives by turns in one thread, and takes the CPU time of each. */
 final class Turns
 {
     private static final int MESSAGES_PER_TURN = 10_000;

@@ -85,7 +85,7 @@ describe('DgramSocket', () => {
   });
 
   const onLinux = itUnless(NOT_LINUX);
-  onLinux('hears the group that it joined and no other on its port', async () => {
+  onLinux('receives from the group that it joined and no other on its port', async () => {
     const interfaceAddress = BIND.address;
     const groupAt = (address: string, port: number) => ({ family: 'IPv4', address, port }) as const;
     const joined = async (address: string, port: number): Promise<DatagramSocket> => {

@@ -87,7 +87,7 @@ final class ArchiveClientSide implements AutoCloseable
 
     /**
      * name, request channel, response channel, then options: timeoutMs, credentials, answer (to a challenge), requestStreamId.
-     * Answers the control session id and the archive id.
+     * Returns the control session id and the archive id.
      */
     private String connect(final String[] a)
     {

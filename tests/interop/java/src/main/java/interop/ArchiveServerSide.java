@@ -20,7 +20,7 @@ final class ArchiveServerSide implements AutoCloseable
         commands.put("archive", this::launch);
     }
 
-    /** driver directory, archive directory, then settings as property=value. Answers the archive id. */
+    /** driver directory, archive directory, then settings as property=value. Returns the archive id. */
     private String launch(final String[] a)
     {
         final Map<String, String> settings = Options.parse(a, 2);

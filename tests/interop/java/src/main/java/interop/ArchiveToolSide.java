@@ -22,7 +22,7 @@ final class ArchiveToolSide
         commands.put("archive-tool", ArchiveToolSide::run);
     }
 
-    /** Arguments of the tool. Answers what it prints, as hexadecimal bytes. The answer to each of its questions is yes. */
+    /** Arguments of the tool. Returns what it prints, as hexadecimal bytes. The answer to each of its questions is yes. */
     private static String run(final String[] arguments)
     {
         final ByteArrayOutputStream printed = new ByteArrayOutputStream();

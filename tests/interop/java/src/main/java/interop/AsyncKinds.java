@@ -46,7 +46,7 @@ final class AsyncKinds
             (a) -> answered(subscriptions.get(a[0]).asyncRemoveDestination(a[1])));
     }
 
-    /** kind, name, channel (of a counter its label), stream id (of a counter its type id); answers the registration id. */
+    /** kind, name, channel (of a counter its label), stream id (of a counter its type id); returns the registration id. */
     private String add(final String[] a) throws InterruptedException
     {
         final long registrationId = send(a[0], a[2], Integer.parseInt(a[3]));

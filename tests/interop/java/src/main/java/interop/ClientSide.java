@@ -176,7 +176,7 @@ final class ClientSide implements AutoCloseable
         return Long.toString(position);
     }
 
-    /** publication, first index, count, min length, max length, seed; answers the last position. */
+    /** publication, first index, count, min length, max length, seed; returns the last position. */
     private String publish(final String[] a)
     {
         final Publication publication = publications.get(a[0]);

@@ -67,7 +67,7 @@ final class ClusterClientSide implements AutoCloseable
         return Long.toString(client.cluster.clusterSessionId());
     }
 
-    /** name, text. Answers the next message of the cluster. */
+    /** name, text. Returns the next message of the cluster. */
     private String ask(final String[] a)
     {
         final Client client = clients.get(a[0]);

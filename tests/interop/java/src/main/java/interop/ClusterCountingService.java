@@ -13,7 +13,7 @@ import org.agrona.ExpandableArrayBuffer;
 
 import java.nio.charset.StandardCharsets;
 
-/** Answers each message with its number in the log and its text. The number survives in snapshots. */
+/** Responds to each message with its number in the log and its text. The number survives in snapshots. */
 final class ClusterCountingService implements ClusteredService
 {
     private static final long SEND_LIMIT_MS = 10_000;

@@ -42,7 +42,7 @@ final class ClusterToolSide implements AutoCloseable, CredentialsSupplier
         });
     }
 
-    /** driver directory, then the arguments of the tool. Answers the exit code, a space and the output, as hexadecimal bytes. */
+    /** driver directory, then the arguments of the tool. Returns the exit code, a space and the output, as hexadecimal bytes. */
     private synchronized String runTool(final String[] a)
     {
         System.setProperty("aeron.cluster.tool.timeout", "60s");

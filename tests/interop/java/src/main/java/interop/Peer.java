@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The Java side of an interop test: one command a line on standard input, tab separated; one answer a line,
+ * The Java side of an interop test: one command a line on standard input, tab separated; one response a line,
  * {@code ok<TAB>value…} or {@code err<TAB>class<TAB>message}. Ends when its input ends.
  */
 public final class Peer

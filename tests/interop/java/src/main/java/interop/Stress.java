@@ -69,7 +69,7 @@ final class Stress
         return "";
     }
 
-    /** subscription, max length, then for each publisher how many to wait for (-1: any); answers how many came. */
+    /** subscription, max length, then for each publisher how many to wait for (-1: any); returns how many came. */
     private String consume(final String[] a)
     {
         final Subscription subscription = subscriptions.get(a[0]);
@@ -103,7 +103,7 @@ final class Stress
         return answer(next);
     }
 
-    /** subscription, max length: what comes of publisher 0 until its stream ends; answers how many came. */
+    /** subscription, max length: what comes of publisher 0 until its stream ends; returns how many came. */
     private String consumeWithGaps(final String[] a)
     {
         final Subscription subscription = subscriptions.get(a[0]);
