@@ -68,7 +68,7 @@ export interface CommitRecord {
   readonly corruption?: Corruption | undefined;
 }
 
-/** What was read from a commit file. Parts that are missing or corrupt are undefined. */
+/** The parsed content of a commit file. Parts that are missing or corrupt are undefined. */
 export interface CommitFileContent {
   readonly syncMarker: SyncMarker | undefined;
   /** Whether the sync marker has only zeros, as it may after a power failure during the creation of the file. */

@@ -15,7 +15,7 @@ export type LogCode = AeronErrorCode | keyof typeof INFO_CODES;
 
 /** The first argument of the methods of a {@link Logger}. */
 export interface LogDetails {
-  /** When it happened, in ms since the Unix epoch. A message from another thread reaches the logger later. */
+  /** The time of the event, in ms since the Unix epoch. A message from another thread reaches the logger later. */
   readonly timeMs: number;
   readonly code: LogCode;
   /** The source of the message, such as `driver`, `archive`, `consensus`, `service` or `gateway`. */

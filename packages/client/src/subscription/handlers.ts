@@ -57,7 +57,7 @@ export type RawBlockHandler = (
 ) => void;
 
 /**
- * What a controlled handler can return for a fragment.
+ * The actions that a controlled handler can return for a fragment.
  *
  * @source aeron-client/ControlledFragmentHandler.Action
  */

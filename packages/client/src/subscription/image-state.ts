@@ -46,9 +46,9 @@ export interface ImageSubscription {
   readonly streamId: number;
   /** The number of its images. */
   readonly imageCount: number;
-  /** Whether it has an image that is not closed. */
+  /** Whether the subscription has an image that is not closed. */
   readonly isConnected: boolean;
-  /** Whether it was closed. */
+  /** Whether the subscription was closed. */
   readonly isClosed: boolean;
   /** @internal Notified when there may be something new to read. */
   readonly wakeSource: WakeSource;

@@ -228,7 +228,7 @@ export interface TakeSnapshot {
 /** A service failed to take its snapshot, so the member takes none. The service reported the cause. */
 export interface SnapshotFailed {
   readonly type: 'snapshotFailed';
-  /** Whether it was the snapshot of a shutdown. */
+  /** Whether the snapshot was taken for a shutdown. */
   readonly isLast: boolean;
 }
 

@@ -62,7 +62,7 @@ export interface RepairCause {
   readonly isForeign?: true;
 }
 
-/** What a member found on its disk. `inspectDisk` collects it. */
+/** The state of a member's disk, as collected by `inspectDisk`. */
 export interface DiskInfo {
   /** The entries of recording.log, as stored in the member record. */
   readonly entries: readonly RecoveryEntry[];

@@ -39,7 +39,7 @@ export class LogSummary {
     return { terms: this.#terms };
   }
 
-  /** Call it when the first entry of a term is appended or read. */
+  /** Must be called when the first entry of a term is appended or read. */
   onTerm({ leadershipTermId, logSessionId }: TermIdentity): void {
     if (!this.#terms.some((term) => term.leadershipTermId === leadershipTermId && term.logSessionId === logSessionId)) {
       this.removeFrom(leadershipTermId);

@@ -156,7 +156,7 @@ export class ActiveMember {
     this.#reserve = new StorageReserve(log, { view, admission: clients.admission, trySnapshot });
     this.#metrics = new LeaderMetrics(log, { view, progresses: dependencies.memberPositions, queries: this.#queries });
 
-    // What drives the components above: effect execution, periodic work, and messages from members and services.
+    // The callers of the components above: effect execution, periodic work, and messages from members and services.
     const status = new StatusReporter(log, view, inbox);
     const nodeControl = new NodeControl(shared, started.archive);
     const { maintenance } = this;

@@ -4,7 +4,7 @@ import type { BackupDirectory } from './backup-directory.ts';
 import { olderRestorePoint, partsWithin, type RestorePoint, timeText } from './manifest.ts';
 import { agesMsOf } from './point-times.ts';
 
-/** What to restore. If no field is set, the newest restore point is used. */
+/** The target of a restore. If no field is set, the newest restore point is used. */
 export interface RestoreTarget {
   readonly pointId?: number | undefined;
   readonly position?: number | undefined;

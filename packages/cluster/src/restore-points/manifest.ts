@@ -39,7 +39,7 @@ export interface BackupPart {
   readonly endPosition: number;
 }
 
-/** What an archive needs to know about a recording. */
+/** The stream parameters that an archive needs for a recording. */
 export interface PointStreamInfo {
   readonly initialTermId: number;
   readonly termBufferLength: number;

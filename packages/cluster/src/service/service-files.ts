@@ -7,7 +7,7 @@ import { FILE_BLOCK_HEADER_BYTES, type FileBlock, FileWindow, MAX_FILE_BLOCK_LEN
 import { isFileName, type ListedFile } from '../files/service-file-list.ts';
 import type { FileStore } from './file-store.ts';
 
-/** What this member knows about a corrupt location in a file. */
+/** This member's information about a corrupt location in a file. */
 export interface FileCorruption {
   /** True during the first repair attempt, from the other members and the local log. Lasts at most 5 seconds. */
   readonly isRepairing: boolean;

@@ -103,7 +103,7 @@ export class ServiceSnapshots {
     yield* until('AWAIT_SNAPSHOT', () => this.#isAcknowledged || undefined);
   }
 
-  /** Call it in each duty cycle. @returns the work count. */
+  /** Must be called in each duty cycle. @returns the work count. */
   poll(): number {
     if (this.#task === undefined) {
       return 0;

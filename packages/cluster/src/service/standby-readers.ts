@@ -125,7 +125,7 @@ export class StandbyReaders {
     return true;
   }
 
-  /** Call it after the log was read, while there are readers. @returns the work count. */
+  /** Must be called after the log was read, while there are readers. @returns the work count. */
   poll(nowNs: number): number {
     const { callbacks, clock, sessions, state } = this.#dependencies;
     this.#consumeMarks();

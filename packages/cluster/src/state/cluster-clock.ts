@@ -108,7 +108,7 @@ export class SlewedClock {
   }
 }
 
-/** What a member knows about one wall clock. */
+/** A member's information about one wall clock. */
 interface ClockReading {
   /** The wall clock minus this member's monotonic clock. */
   offsetMs: number;

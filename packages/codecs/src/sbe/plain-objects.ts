@@ -17,7 +17,7 @@ export interface SbeEncodeOptions {
   readonly version?: number;
 }
 
-/** What `encodeMessage` and `decodeMessage` need to know about a type of message. */
+/** The description of a message type, for `encodeMessage` and `decodeMessage`. */
 export interface SbeMessageType {
   readonly name: string;
   /** The length of the message header in bytes. */

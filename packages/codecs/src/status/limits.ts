@@ -21,7 +21,7 @@ export interface LimitRow {
   readonly allPeers?: LimitValue;
   /** For a rate limit, the period after which the count resets. */
   readonly periodMs?: number;
-  /** What happens at the limit. */
+  /** Describes the behaviour when the limit is reached. */
   readonly doc: string;
 }
 

@@ -267,7 +267,7 @@ export function list<const S extends Info<string>>(info: S): Setting<Unless<S, r
 
 interface Quantity {
   readonly kind: string;
-  /** What is expected, for error messages. */
+  /** Describes the valid values, for error messages. */
   readonly expected: string;
   readonly min: number;
   readonly max: number;

@@ -59,7 +59,7 @@ export interface CommandLineDefinition<T extends SettingsTable = SettingsTable> 
   readonly booleanFlags?: Readonly<Record<string, string>>;
   /** Whether the program has `--log-level` and `--log-format`. */
   readonly hasLog?: boolean;
-  /** What `--version` prints; default: name, version and commit. */
+  /** The output of `--version`; default: name, version and commit. */
   readonly versionText?: string;
 }
 

@@ -216,7 +216,7 @@ export interface Diagnosis {
 
 export interface Finding extends Diagnosis {
   readonly driverId: string;
-  /** Present if it is about one stream. */
+  /** Set if the finding concerns a single stream. */
   readonly flowKey?: string;
   /** The findings that this one explains, or that duplicate it. They have no symptoms of their own. */
   readonly symptoms?: readonly Finding[];

@@ -64,7 +64,7 @@ const LONG_ELECTION_MS = 30_000;
  */
 const DIVERGENCE_CODES = ['CLUSTER_DIVERGED', 'CLUSTER_VERSIONS_DIVERGED'];
 
-/** What to do about the problem of a member, by its code. The recovery guide has the details. */
+/** The advice for each problem code of a member. The recovery guide has the details. */
 const MEMBER_ADVICE: Readonly<Record<string, string>> = {
   WAITING: 'If this persists, check what the component is waiting for.',
   WAITING_FOR_MEMBERS: 'Start the members in memberIds, and check the network in both directions.',

@@ -17,7 +17,7 @@ import { type KeySettings, keyPaths, mapCounters } from './driver-security.ts';
  */
 const PROBE_MS = 2500;
 
-/** What the key file and the peers file of a driver contain. */
+/** The contents of a driver's key file and peers file. */
 export interface KeyInspection {
   readonly fingerprint: string;
   /** The cluster that the key file names, or ''. The counts cover only the keys of that cluster. */

@@ -127,7 +127,7 @@ export interface SessionInfo {
   readonly timestamp?: number;
   /** The peer's address during the handshake. */
   readonly address: SocketAddress;
-  /** The link whose session this one renews. */
+  /** The link whose session this link renews. */
   readonly renews: Link | undefined;
   readonly createdMs: number;
 }

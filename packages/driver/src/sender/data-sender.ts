@@ -43,7 +43,7 @@ export interface DataSenderOptions {
 }
 
 export class DataSender {
-  /** Result of `send`: whether it sent all published data. */
+  /** Result of `send`: whether all published data was sent. */
   isDrained = false;
   readonly #terms: readonly AtomicBuffer[];
   readonly #termLength: number;

@@ -12,7 +12,7 @@ import type { EndpointSockets } from './endpoint-sockets.ts';
 import type { MultiDestination } from './multi-destination.ts';
 import type { TermBatch } from './term-batch.ts';
 
-/** A `SendChannelEndpoint`, as its publications see it. */
+/** A `SendChannelEndpoint`, reduced to the members that its publications use. */
 export interface OutputEndpoint {
   readonly channel: UdpChannel;
   readonly sockets: EndpointSockets;

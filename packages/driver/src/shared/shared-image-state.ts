@@ -60,7 +60,7 @@ export const MAX_COUNTED_LENGTH = 2 ** 28;
 
 /** The change number before the first change. */
 export const NO_CHANGE = 0;
-/** What a read method returns if the other thread was writing the values at that moment. */
+/** The result of a read method if the other thread was writing the values at that moment. */
 export const WRITE_IN_PROGRESS = -1;
 
 const cell = new Int64Cell();

@@ -9,7 +9,7 @@ import { parseEnumValue } from '../schema/values.ts';
 
 /** One message of a capture. */
 export interface DecodedMessage {
-  /** Where its header starts in the capture. */
+  /** The offset of the message's header in the capture. */
   readonly offset: number;
   readonly message: string;
   /** Schema version of the sender. */

@@ -183,7 +183,7 @@ export interface MessageHeader {
   readonly version: HeaderNumber;
 }
 
-/** What all messages of a schema share. */
+/** The properties that all messages of a schema share. */
 export interface Schema {
   /** The schema's name in PascalCase. Generated names that belong to the whole schema start with this name. */
   readonly name: string;

@@ -63,7 +63,7 @@ export interface CallerInfo {
   readonly inFlightBytes: number;
 }
 
-/** What `removeCaller` deleted, or transferred to the new owner. */
+/** The resources that `removeCaller` deleted, or transferred to the new owner. */
 export interface Removed {
   /** The number of topics, not counting those for dead letters. */
   readonly topicCount: number;
@@ -74,7 +74,7 @@ export interface Removed {
 
 export const TOPIC_ENCODINGS = ['values', 'bytes', 'any'] as const;
 
-/** What a topic accepts: values from clients with a schema, bytes from clients without one, or both. */
+/** The payloads that a topic accepts: values from clients with a schema, bytes from clients without one, or both. */
 export type TopicEncoding = (typeof TOPIC_ENCODINGS)[number];
 
 /** The settings of a topic, as stored in the cluster. */

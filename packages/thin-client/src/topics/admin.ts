@@ -42,7 +42,7 @@ export interface CorruptRange extends CorruptMessages {
    * members.
    */
   readonly mayHaveCopy: boolean;
-  /** What is wrong, and what the other members responded. */
+  /** Describes the corruption and the other members' responses. */
   readonly problem: string;
 }
 

@@ -81,7 +81,7 @@ export interface Batch {
   readonly endMs: number;
 }
 
-/** What a delivery needs from its worker. */
+/** The worker's interface for a delivery. */
 export interface DeliveryHost {
   extend(inFlight: InFlightMessage, duration: Duration | undefined): Promise<void>;
   outputOf(topic: object, value: unknown, options: OutputOptions): { readonly topic: string; readonly record: Bytes };
@@ -109,7 +109,7 @@ export class InFlightMessage {
   deadlineMs = 0;
   /** A lower bound for the expiry of the message's lease. A later `take` command may have renewed the lease. */
   leaseEndMs: number;
-  /** What the handler has chosen with `retry` or `fail`. */
+  /** The outcome that the handler chose with `retry` or `fail`. */
   choice: { readonly next: FailedMessage['next']; readonly error: unknown } | undefined;
   /** The records that the handler has published, by topic. */
   outputs: Map<string, Bytes[]> | undefined;

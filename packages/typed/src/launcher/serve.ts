@@ -141,7 +141,7 @@ const OPTION_NAMES: Readonly<Record<keyof ServeOptions, true>> = {
 export interface ServedMember<S extends Shape> extends AsyncDisposable {
   /** For an initial member, the index of `self` in `memberAddresses`. */
   readonly memberId: number;
-  /** Where its gateway listens, such as `http://localhost:9080`. Undefined without the option `gateway`. */
+  /** The URL of the member's gateway, such as `http://localhost:9080`. Undefined without the option `gateway`. */
   readonly gatewayUrl: string | undefined;
   /**
    * Resolves when the member stops cleanly, which includes its removal from the cluster. Rejects if the member fails.

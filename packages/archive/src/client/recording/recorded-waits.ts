@@ -123,7 +123,7 @@ export class RecordedWaits {
 interface Waiter extends PendingCall {
   readonly position: number;
   readonly options: ArchiveWaitOptions;
-  /** Whether it is still in the sorted list. */
+  /** Whether the waiter is still in the sorted list. */
   isListed: boolean;
   resolve(position: number | Promise<PositionAck>): void;
 }

@@ -77,7 +77,7 @@ export function createReplayer(dependencies: AgentDependencies): Replayer {
   return new Replayer(storageDependencies(dependencies, 'replayer'), agentQueues, onError);
 }
 
-/** What the recorder and the replayer both need. */
+/** The dependencies that the recorder and the replayer share. */
 function storageDependencies(
   { platform, config, checksums, counters, fileIoCounterIds, wakeFile, tracker }: AgentDependencies,
   agent: 'recorder' | 'replayer',

@@ -26,7 +26,7 @@ export class MarkerRequests {
     this.#leadershipTermId = undefined;
   }
 
-  /** Call it on the leader. @returns the number of markers that were appended. */
+  /** Must be called on the leader. @returns the number of markers that were appended. */
   poll(leadershipTermId: number, log: MarkerLog): number {
     if (leadershipTermId !== this.#leadershipTermId) {
       // Repeat the baselines in each term, because an election may truncate an uncommitted marker.

@@ -116,7 +116,7 @@ export class DivergenceGuard {
     }
   }
 
-  /** Call it every few milliseconds. @throws the errors of `onMessage`. */
+  /** Must be called every few milliseconds. @throws the errors of `onMessage`. */
   poll(nowNs: number): void {
     if (this.#termination !== undefined) {
       throw this.#termination;

@@ -110,7 +110,7 @@ export class Maintenance {
     this.#transferFailure = reason;
   }
 
-  /** Call it every few milliseconds. */
+  /** Runs the periodic maintenance. Must be called every few milliseconds. */
   poll(nowNs: number): void {
     this.recovery.poll(nowNs);
     this.#transfers.poll();

@@ -134,7 +134,7 @@ export class MemberChanges {
     return oldest;
   }
 
-  /** Call it every few milliseconds. */
+  /** Runs the periodic maintenance. Must be called every few milliseconds. */
   poll(nowNs: number): void {
     this.#sendBuild(nowNs);
     if (nowNs < this.#retryAtNs) {

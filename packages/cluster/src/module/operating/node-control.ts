@@ -34,7 +34,7 @@ export class NodeControl {
     this.#dependencies.counters.nodeControlToggle.set(NEUTRAL);
   }
 
-  /** Call it every few milliseconds while the module is active. */
+  /** Must be called every few milliseconds while the module is active. */
   poll(): void {
     const { counters, onError } = this.#dependencies;
     this.#tasks.poll();

@@ -63,7 +63,7 @@ export class ClockSynchroniser {
     }
   }
 
-  /** Call it every few milliseconds. */
+  /** Runs the periodic maintenance. Must be called every few milliseconds. */
   poll(): void {
     const { clusterClock, config, counters, platform } = this.#dependencies;
     if (!(clusterClock instanceof SlewedClock)) {

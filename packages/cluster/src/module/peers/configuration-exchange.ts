@@ -95,7 +95,7 @@ export class ConfigurationExchange {
     return this.#state.pendingStop;
   }
 
-  /** Call it every few milliseconds. @throws AgentTerminationError if the member must stop or restart. */
+  /** Must be called every few milliseconds. @throws AgentTerminationError if the member must stop or restart. */
   poll(nowNs: number): void {
     if (this.#state.fork !== undefined) {
       this.#dependencies.memberFiles.change(this.#state.fork);

@@ -104,7 +104,7 @@ export class RecoveryMonitor {
     this.#isHelloSent = isHelloSent;
   }
 
-  /** Call it every few milliseconds. @throws a `restartRequest`. */
+  /** Must be called every few milliseconds. @throws a `restartRequest`. */
   poll(nowNs: number): void {
     const request = this.#dependencies.serviceLink.rewriteRequests[0];
     if (this.#tasks.isEmpty && (nowNs >= this.#checkAtNs || request !== this.#seenRequest)) {

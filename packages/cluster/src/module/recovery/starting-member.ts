@@ -33,7 +33,7 @@ const PROBE_TIMEOUTS = 2;
 
 type Decision = Extract<StartPlan, { readonly incarnationId: number }>;
 
-/** What the member reports about itself, in addition to its record. */
+/** The local state that the member reports in addition to its member record. */
 type LocalReport = Partial<Pick<LogStateReport, 'isBootstrapping' | 'hasLostData'>>;
 
 /** Returns a task that queries the other voters' log states. */
@@ -79,7 +79,7 @@ export class StartingMember {
       .at(-1);
   }
 
-  /** Call it between the steps of each task that waits for other members. */
+  /** Must be called between the steps of each task that waits for other members. */
   poll(): void {
     const { archive, platform } = this.#disk;
     archive.poll();
@@ -95,7 +95,7 @@ export class StartingMember {
     this.#respondToQueries();
   }
 
-  /** Call it before the active member takes over. */
+  /** Must be called before the active member takes over. */
   close(): void {
     this.#configurations.close();
     this.endWait();

@@ -25,7 +25,7 @@ export class WaitReporter {
     this.#dependencies = dependencies;
   }
 
-  /** Call it after each recovery probe that did not end the wait. */
+  /** Must be called after each recovery probe that did not end the wait. */
   onProbe(info: Pick<WaitInfo, 'probeReplies' | 'hasLeader' | 'rejection' | 'repairCause' | 'row'>): void {
     const { addresses, memberFiles, membership, onError, readiness } = this.#dependencies;
     const { memberId, voters } = membership;
@@ -49,7 +49,7 @@ export class WaitReporter {
     }
   }
 
-  /** Call it when the member no longer waits for replies. */
+  /** Must be called when the member no longer waits for replies. */
   clear(): void {
     this.#code = undefined;
     this.#reportedText = '';

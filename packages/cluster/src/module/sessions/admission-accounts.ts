@@ -30,7 +30,7 @@ export class AdmissionCaller extends CallerAccount {
     this.penaltyBytes = Math.min(this.penaltyBytes + INVALID_BYTE_WEIGHT * Math.max(length, 0), MAX_PENALTY_BYTES);
   }
 
-  /** Call it when validation keeps a message of this caller out of the log. */
+  /** Must be called when validation keeps a message of this caller out of the log. */
   onRejected(): void {
     this.penaltyBytes = Math.max(this.penaltyBytes, REJECTION_PENALTY_BYTES);
   }

@@ -55,17 +55,17 @@ export class Admission implements CostListener, DiversionListener {
     return this.#serviceLink.capabilities.hasTypedCalls && this.#validation.isPossible;
   }
 
-  /** Call it when the term has ended. */
+  /** Must be called when the term has ended. */
   reset(): void {
     this.#fairness.reset();
   }
 
-  /** Call it before each pass over the ingress. */
+  /** Must be called before each pass over the ingress. */
   beginPass(nowNs: number): void {
     this.#fairness.scheduler.beginPass(nowNs);
   }
 
-  /** Call it after each pass over the ingress. */
+  /** Must be called after each pass over the ingress. */
   endPass(fragmentCount: number): void {
     this.#fairness.endPass(fragmentCount);
   }

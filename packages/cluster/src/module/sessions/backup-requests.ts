@@ -84,7 +84,7 @@ export class BackupRequests {
     }
   }
 
-  /** Call it every few milliseconds. */
+  /** Runs the periodic maintenance. Must be called every few milliseconds. */
   poll(nowNs: number): void {
     this.#standby.poll(this.#dependencies.view.commitPosition, nowNs);
     if (this.#pending.length === 0) {

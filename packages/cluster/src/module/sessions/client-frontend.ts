@@ -92,13 +92,13 @@ export class ClientFrontend {
     this.readers.onElectionCompleted();
   }
 
-  /** Call it every few milliseconds, on a leader that may append to the log. */
+  /** Must be called every few milliseconds, on a leader that may append to the log. */
   pollSessions(nowNs: number): number {
     this.#relayedClients.sendUnsent();
     return this.#openClients.poll(nowNs, this.ingress, this.#relayedClients);
   }
 
-  /** Call it every few milliseconds, in any role. */
+  /** Must be called every few milliseconds, in any role. */
   reviewCallers(nowNs: number): void {
     this.admission.review(nowNs, this.#isOpen);
     this.#unusedStreams.review(nowNs, this.ingress);

@@ -60,7 +60,7 @@ const MAX_DELAY_NS = 500 * NS_PER_MS;
 const BYTE_NS = 4;
 const MAX_IN_FLIGHT_BYTES = 4 * 1024 * 1024;
 
-/** What a caller and a session have in common. */
+/** The base class of the accounts of callers and sessions. */
 class Account {
   /** The service time used by the account. It is raised after an idle period, so that idle time earns no credit. */
   spentNs = 0;

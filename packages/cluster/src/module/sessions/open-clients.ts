@@ -164,7 +164,7 @@ export class OpenClients {
     return false;
   }
 
-  /** Call it after each election, whether the member leads or follows. */
+  /** Must be called after each election, whether the member leads or follows. */
   onElectionCompleted(): void {
     this.#firstTermId ??= this.#dependencies.view.leadershipTermId;
   }
@@ -213,7 +213,7 @@ export class OpenClients {
     }
   }
 
-  /** Call it once each ingress image is drained or throttled. @returns whether any still has a backlog. */
+  /** Must be called once each ingress image is drained or throttled. @returns whether any still has a backlog. */
   onIngressRead(): boolean {
     for (const [image, backlog] of this.#backlogs) {
       if (!backlog.isHeld) {

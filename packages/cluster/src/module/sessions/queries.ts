@@ -118,7 +118,7 @@ export class Queries {
     }
   }
 
-  /** Call it after the services were told the commit position. @returns the work count. */
+  /** Must be called after the services were told the commit position. @returns the work count. */
   poll(nowNs: number, listener: DiversionListener): number {
     return this.rules.isIdle ? 0 : this.#pollWaiting(nowNs, listener);
   }

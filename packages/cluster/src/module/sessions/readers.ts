@@ -72,7 +72,7 @@ export class Readers {
     }
   }
 
-  /** Call it every few milliseconds, while the member serves readers or is busy with them. */
+  /** Must be called every few milliseconds, while the member serves readers or is busy with them. */
   poll(nowNs: number): void {
     if (this.isServing && !this.#mayServe) {
       this.isServing = false;

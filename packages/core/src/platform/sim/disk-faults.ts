@@ -20,7 +20,7 @@ export type DiskOperation =
   | 'rename'
   | 'list';
 
-/** What processes may do at a path. */
+/** The access that processes have to a path. */
 export type Permission = 'none' | 'read-only' | 'read-write';
 
 /** Selects the calls that fail. Every property that is left out matches all calls. */

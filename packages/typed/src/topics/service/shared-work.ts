@@ -42,7 +42,7 @@ export interface DeliverySource {
   readonly endOffset: number;
 }
 
-/** What the leader has read for a shared consumer. */
+/** The data that the leader read for a shared consumer. */
 export interface WorkReads {
   readonly messageIndex: { readonly topicId: number; readonly offset: number; readonly rows: Uint8Array } | null;
   readonly deadLetters: readonly DeadLetterPart[];

@@ -16,7 +16,7 @@ const MAX_PENDING_DEAD_LETTERS = 1000;
 /** The maximum number of spans (the read units of a topic's file) that the leader should read for one lease. */
 const MAX_SPAN_COUNT = 48;
 
-/** What dispatching needs from the topic. */
+/** The topic's interface for dispatching. */
 export interface MessageSource {
   readonly nowMs: number;
   /** How many new messages `loadMessage` can add now. They are in the message index, and fit into memory. */

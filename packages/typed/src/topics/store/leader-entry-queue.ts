@@ -4,7 +4,9 @@
 /** The maximum number of leader entries in flight per owner. Each owner has its own queue, so none delays another. */
 const MAX_IN_FLIGHT_COUNT = 4;
 
-/** What a leader entry is about. The subject may have been deleted before that entry is applied. */
+/**
+ * The topic or consumer that a leader entry concerns. The subject may have been deleted before that entry is applied.
+ */
 export interface LeaderEntrySubject {
   readonly owner: string;
   readonly topic: string;

@@ -92,7 +92,7 @@ export class OwnerUsage {
     }
   }
 
-  /** Call it whenever messages may have been deleted. */
+  /** Must be called whenever messages may have been deleted. */
   onDeletion(topic: Topic, nowMs: number): void {
     const length = -this.#growthOf(topic, topic.log.diskBytes);
     if (length > 0 && topic.kind === 'messages') {
