@@ -128,7 +128,7 @@ export class ArchiveError extends AeronError {
   override readonly name = 'ArchiveError';
   /** The reason, such as UNKNOWN_RECORDING. */
   readonly errorCode: ArchiveErrorCode;
-  /** The number that stands for the reason in the protocol. */
+  /** The number that represents the reason in the protocol. */
   readonly errorCodeValue: number;
   /** Correlation id of the failed request. -1 if unknown. */
   readonly correlationId: number | bigint;

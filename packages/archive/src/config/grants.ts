@@ -2,7 +2,7 @@
 /** Parses the setting `aeron.archive.grants`. Pure functions. */
 import { type MessageText, withFields } from '@aeron/core/internal';
 
-/** The name that stands for all clients without a security key. No key can have this name. */
+/** The name that represents all clients without a security key. No key can have this name. */
 export const KEYLESS = '(keyless)';
 
 /** Gives one security key access to recordings that were not made with that key. */

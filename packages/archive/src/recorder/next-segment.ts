@@ -104,7 +104,7 @@ export class NextSegment {
   }
 }
 
-/** Whether an error says that the disk is full, or that the user's disk quota is used up. */
+/** Whether an error indicates that the disk is full, or that the user's disk quota is used up. */
 export function isOutOfSpace(error: unknown): boolean {
   return SPACE_CODES.has((error as { readonly code?: unknown }).code);
 }

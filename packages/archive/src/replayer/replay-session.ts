@@ -217,7 +217,7 @@ export class ReplaySession {
       return 1;
     }
     if (alignFrame(frameLength) > length) {
-      return this.#refreshReadLimit() ? 1 : 0; // the bound of the replay lies inside this frame, so wait until it moves
+      return this.#refreshReadLimit() ? 1 : 0; // the bound of the replay is inside this frame, so wait until it moves
     }
     const reservedBytes = Math.max(this.#publication.reservedBytes, alignFrame(frameLength));
     return this.#sendBlock(frameLength, Math.min(length, reservedBytes));

@@ -63,7 +63,7 @@ export function nextSpans(
   return isExtended ? mergeSpans(spans, stopPosition, [spanOf(stopPosition, generation + 1)]) : spans;
 }
 
-/** Returns the corruption that still lies within the recording after its start or stop position has changed. */
+/** Returns the corruption that still is within the recording after its start or stop position has changed. */
 export function remainingCorruption(
   corruption: Corruption | undefined,
   { startPosition = 0, stopPosition = NULL_POSITION }: Partial<RecordingDescriptor>,

@@ -35,7 +35,7 @@ export function hasUnprotectedFrames(catalog: Catalog, descriptor: RecordingDesc
 export function markCorrupt(catalog: Catalog, descriptor: RecordingDescriptor, corruption: Corruption): void {
   const record = commitRecordOf(catalog, descriptor);
   const corruptRecord = { ...record, corruption: mergeCorruption(record.corruption, corruption) };
-  // Record the corruption in memory first, because clients must learn of it even if writes to the disk fail.
+  // Record the corruption in memory first, because clients must be notified of it even if writes to the disk fail.
   catalog.commitRecords.load(corruptRecord);
   catalog.putProtected(corruptRecord, 'later');
   catalog.pollDurable(descriptor.recordingId);

@@ -97,7 +97,7 @@ export function inspectProtected(store: SegmentStore, record: CommitRecord, rest
   const wasActive = descriptor.stopPosition === NULL_POSITION;
   const lastAcked = wasActive ? verify(termStartOf(descriptor, durablePosition - 1), durablePosition) : undefined;
   const tail = verify(durablePosition, wasActive ? Number.POSITIVE_INFINITY : descriptor.stopPosition);
-  // All writes of a stopped recording have finished, so its tail can be torn only if the machine went down.
+  // All writes of a stopped recording have finished, so its tail can be torn only if the machine crashed.
   const mayBeTorn = wasActive ? lastAcked?.problem === undefined : restart.mayHaveMissingBlocks;
   const isTailTorn = mayBeTorn && tail.problem !== undefined && isTorn(store, record, tail);
   const endPosition = wasActive || isTailTorn ? tail.position : descriptor.stopPosition;

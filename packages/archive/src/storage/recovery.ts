@@ -5,7 +5,7 @@
  *
  * - The archive was killed, the machine kept running: everything that was written is there. Only the last write may be
  *   incomplete.
- * - The machine went down: any part since the last sync may be missing, so each frame from there on is checked.
+ * - The machine crashed: any part since the last sync may be missing, so each frame from there on is checked.
  *
  * A protected recording is never truncated below its acknowledged position. Its corruption is recorded instead.
  *

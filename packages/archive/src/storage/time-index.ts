@@ -121,7 +121,7 @@ export function lastIndexedPosition(
 
 /**
  * Appends entries from the index of another archive. They came over the network, so an entry is accepted only if it is
- * in order, and lies between `position` and `endPosition`.
+ * in order, and is between `position` and `endPosition`.
  *
  * @param position the position of the last entry in the file.
  * @returns the position of the last entry afterwards.

@@ -62,7 +62,7 @@ export function verifyFrames(
   }
 }
 
-/** Whether the process has run out of file descriptors or memory. Such an error says nothing about a file. */
+/** Whether the process has run out of file descriptors or memory. Such an error implies nothing about a file. */
 export function isResourceExhausted(error: unknown): boolean {
   return ['EMFILE', 'ENFILE', 'ENOMEM'].includes((error as { readonly code?: string }).code ?? '');
 }

@@ -47,7 +47,7 @@ export function compareWithLeader(
   }
   const nextTerm = terms.next(logLeadershipTermId);
   const commonEnd = nextTerm?.termBaseLogPosition ?? appendPosition;
-  // The message shows only that the leader has no terms between the two that it names. It says nothing about the
+  // The message shows only that the leader has no terms between the two that it names. It implies nothing about the
   // member's terms outside that range.
   if (terms.lastTermId >= nextLeadershipTermId || haveDifferentStarts(terms, leader)) {
     return UNKNOWN;

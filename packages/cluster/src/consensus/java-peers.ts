@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The special rules for peers that run Java Aeron. A Java member stores a term only after it has joined that term's
- * log. It also can't tell an empty term from a placeholder term, which stands for a term that the member never had.
+ * log. It also can't tell an empty term from a placeholder term, which represents a term that the member never had.
  * docs/interop.md says which guarantees these differences weaken.
  */
 import { MEMBER_PROTOCOL_VERSION } from '../config/versions.ts';

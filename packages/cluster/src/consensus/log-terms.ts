@@ -12,7 +12,7 @@ export interface LogTerm {
 export type ReadonlyLogTerms = Readonly<Omit<LogTerms, 'add' | 'removeAfter'>>;
 
 /**
- * Removes the placeholder terms of recording.log. A placeholder stands for a term that the member never had. Both this
+ * Removes the placeholder terms of recording.log. A placeholder represents a term that the member never had. Both this
  * implementation and Java Aeron write placeholders together with the next real term, so a placeholder has the same
  * position and timestamp as that term.
  *

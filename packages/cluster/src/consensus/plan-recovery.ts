@@ -217,7 +217,7 @@ export function isSeed({ type, logPosition }: RecoveryEntry): boolean {
   return type === 'SNAPSHOT' && logPosition === 0;
 }
 
-/** The valid and complete snapshot sets whose positions lie within the log, oldest first. */
+/** The valid and complete snapshot sets whose positions are within the log, oldest first. */
 export function usableSets(entries: readonly RecoveryEntry[], log: LogExtent | undefined, serviceCount: number) {
   const valid = entries.filter(({ isValid }) => isValid);
   return completeSets(valid, serviceCount).filter(({ logPosition }) => log === undefined || isWithin(log, logPosition));

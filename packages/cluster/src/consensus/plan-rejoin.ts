@@ -182,7 +182,7 @@ export function findPurgedGap<Disk extends PeerLogState & Pick<LogStateReport, '
 
 /**
  * Whether the snapshot at `position` contains all committed entries of a log that ends at `end`. A snapshot of a later
- * term always does, because entries of an earlier term that lie beyond it were never committed.
+ * term always does, because entries of an earlier term that are beyond it were never committed.
  */
 function covers(probeReplies: readonly PeerLogState[], position: number, end: LogEnd): boolean {
   const snapshot = probeReplies

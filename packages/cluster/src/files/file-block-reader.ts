@@ -107,7 +107,7 @@ export class FileBlockReader {
     return this.#skippedRange.to;
   }
 
-  /** Whether the position lies inside an intact block, not at a boundary. Reads the file from its start. */
+  /** Whether the position is inside an intact block, not at a boundary. Reads the file from its start. */
   *isWithinBlock(position: number): Task<boolean> {
     for (let start = 0; start < position; ) {
       const range = yield* this.intactRangeAt(start);

@@ -109,7 +109,7 @@ export class FileWindow {
       : undefined;
   }
 
-  /** Like `headerAt`, but the whole block must lie within this window and be intact. */
+  /** Like `headerAt`, but the whole block must be within this window and be intact. */
   blockAt(position: number, limit: number): FileBlockHeader | undefined {
     const header = this.headerAt(position, Math.min(limit, this.to));
     if (header === undefined) {

@@ -253,7 +253,7 @@ export class MemberFiles {
     const firstCopy = names.splice(0, 1);
     if (names.includes(NODE_STATE_FILE_NAME)) {
       // Sync node-state.dat concurrently with the first copy, so that the vote survives the loss of either file. That
-      // is safe: the vote lies in one sector, which can't be torn, and a vote without the rest of the change does no
+      // is safe: the vote is in one sector, which can't be torn, and a vote without the rest of the change does no
       // harm.
       names.unshift(...names.splice(names.indexOf(NODE_STATE_FILE_NAME), 1));
       this.#advanceChange(change, names.length - 1);

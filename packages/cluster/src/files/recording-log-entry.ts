@@ -12,7 +12,7 @@ const RECORDING_LOG_ENTRY_TYPES = { TERM: 0, SNAPSHOT: 1, STANDBY_SNAPSHOT: 2 } 
 /** A STANDBY_SNAPSHOT is in the archive of a standby node. */
 export type RecordingLogEntryType = 'TERM' | 'SNAPSHOT' | 'STANDBY_SNAPSHOT';
 
-/** The service id that stands for the consensus module. */
+/** The service id that represents the consensus module. */
 export const CONSENSUS_MODULE_ID = -1;
 
 /** An entry of the recording log: a leadership term, or the snapshot of a service or of the consensus module. */

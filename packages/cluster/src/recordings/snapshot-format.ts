@@ -329,7 +329,7 @@ function markerRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, void, Snapsho
   });
 }
 
-/** @throws AeronError SNAPSHOT_UNUSABLE unless the result lies between 0.0.1 and the writer's version. */
+/** @throws AeronError SNAPSHOT_UNUSABLE unless the result is between 0.0.1 and the writer's version. */
 function minReaderVersionOf({ appVersion, index }: { readonly appVersion: number; readonly index: number }): number {
   if (index < 0 || (index > 0 && index >= appVersion)) {
     const details = withFields`index=${index} appVersion=${formatVersion(appVersion)}`;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Copies finished recordings from one member: its snapshots, and the log that lies before its newest snapshots. */
+/** Copies finished recordings from one member: its snapshots, and the log that is before its newest snapshots. */
 import type { RecordingDescriptor } from '@aeron/archive';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import {

@@ -26,7 +26,7 @@ const MIN_QUERY_LENGTH = 4096;
 const CONGESTED_BYTES = 16 * 1024 * 1024;
 const CONGESTED_READER_BYTES = 4 * MIN_QUERY_LENGTH;
 
-/** A freshness mark: every entry that was committed at `timeMs` lies before `logPosition`. */
+/** A freshness mark: every entry that was committed at `timeMs` is before `logPosition`. */
 interface FreshnessMark {
   readonly logPosition: number;
   readonly timeMs: number;

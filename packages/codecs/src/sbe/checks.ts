@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Checks of the values that generated code writes. Each returns the value to encode, or throws a RangeError that names
- * the field and the value. `owner` is the message, group or composite of the field. `nullValue` stands for "no value"
+ * the field and the value. `owner` is the message, group or composite of the field. `nullValue` represents "no value"
  * on the wire, so it is rejected as a value.
  */
 import type { FixedTextEncoding } from './values.ts';

@@ -38,7 +38,7 @@ export interface SbeFlyweight {
    */
   wrapWithoutHeader(buffer: AtomicBuffer, offset: number, blockLength?: number, version?: number): this;
   /**
-   * Checks that all fields lie inside the message.
+   * Checks that all fields are inside the message.
    *
    * @param length the number of received bytes, counted from the offset at which the message was wrapped.
    * @returns a description of the problem, or undefined.

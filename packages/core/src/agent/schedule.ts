@@ -28,7 +28,7 @@ const UNSIGNALLED = 2;
 const DUE = 3;
 const CLOSED = 4;
 
-/** Special results of `Schedule.idleTimeNs`. Each is negative, and stands for a job state instead of a duration. */
+/** Special results of `Schedule.idleTimeNs`. Each is negative, and represents a job state instead of a duration. */
 export const IDLE_DUE = -DUE;
 export const IDLE_UNSIGNALLED = -UNSIGNALLED;
 export const IDLE_POLLING = -POLLING;

@@ -56,7 +56,7 @@ export const REPLICATED_FORMATS: readonly Format[] = [
 ];
 
 export const FORMAT_HEADER_LENGTH = 32;
-/** All format headers of a file lie within this many bytes, in every version. */
+/** All format headers of a file are within this many bytes, in every version. */
 export const MAX_FORMAT_HEADERS_LENGTH = 8 * FORMAT_HEADER_LENGTH;
 const MAGIC_LENGTH = 18;
 const CHECKED_LENGTH = 22;

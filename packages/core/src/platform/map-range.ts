@@ -58,7 +58,7 @@ export function asFileError(error: unknown, action: string, path: string, length
 }
 
 /**
- * Whether a range lies within a mapping. Check this before a system call on the range, which would otherwise affect the
+ * Whether a range is within a mapping. Check this before a system call on the range, which would otherwise affect the
  * memory beyond the mapping.
  */
 export function isInside(mapping: { readonly length: number }, offset: number, length: number): boolean {

@@ -9,7 +9,7 @@ export interface CommandInfo {
   /** The task that the command belongs to. It is a heading in the help text. */
   readonly group: string;
   /**
-   * The command's arguments. `<name>` is required, `[name]` is optional, and `[name...]` stands for any number of
+   * The command's arguments. `<name>` is required, `[name]` is optional, and `[name...]` represents any number of
    * arguments.
    */
   readonly usage?: string;

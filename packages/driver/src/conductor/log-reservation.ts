@@ -240,7 +240,7 @@ export class LogReservation {
    * Adjusts the reservation to the memory that the log uses now.
    *
    * @param start the position below which the pages were released.
-   * @param usedEnd the end of the used pages, which may lie beyond the end of the reservation.
+   * @param usedEnd the end of the used pages, which may be beyond the end of the reservation.
    */
   reconcile(start: number, usedEnd: number, canReleasePages: boolean): void {
     if (this.end !== Number.POSITIVE_INFINITY) {

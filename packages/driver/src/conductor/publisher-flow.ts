@@ -182,7 +182,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   }
 
   /**
-   * Reserves memory ahead of the publisher, and lowers the publisher limit if it lies beyond the reserved memory.
+   * Reserves memory ahead of the publisher, and lowers the publisher limit if it is beyond the reserved memory.
    *
    * @returns how far the publisher may be ahead of the slowest consumer.
    */

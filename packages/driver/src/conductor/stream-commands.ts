@@ -140,8 +140,8 @@ export function* addSpyLink(request: Request, dependencies: ConductorDependencie
 }
 
 /**
- * Adds a subscription link and responds immediately, so that the client learns of the subscription before any of the
- * subscription's images.
+ * Adds a subscription link and responds immediately, so that the client is notified of the subscription before any of
+ * the subscription's images.
  */
 function addLink(
   request: Request,

@@ -35,7 +35,7 @@ const SYMPTOMS = [
 ];
 
 /**
- * Faults that are not root causes if the same member has a more specific fault. NOT_READY stands for a problem without
+ * Faults that are not root causes if the same member has a more specific fault. NOT_READY represents a problem without
  * its own code, such as a hung thread.
  */
 const GENERIC_FAULTS = ['REPAIR_NEEDED', 'NOT_READY'];

@@ -383,7 +383,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /**
-   * Handles a heartbeat whose position lies beyond the window because of padding. A sender may send the padding at the
+   * Handles a heartbeat whose position is beyond the window because of padding. A sender may send the padding at the
    * end of a term as soon as the padding's header fits the window, so even a correct sender can end up beyond a window
    * of half a term. That sender's heartbeats must still keep the image alive and reveal lost data, as long as the
    * sender can resend that data.

@@ -17,7 +17,7 @@ import { assert } from '@aeron/core/internal';
 /** @source aeron-driver/DataPacketDispatcher.SessionState */
 export type SessionState = 'PENDING_SETUP_FRAME' | 'INIT_IN_PROGRESS' | 'ACTIVE' | 'ON_COOL_DOWN' | 'NO_INTEREST';
 
-/** UNKNOWN stands for a session without an entry. */
+/** UNKNOWN represents a session without an entry. */
 export type SessionStateOrUnknown = SessionState | 'UNKNOWN';
 
 /**

@@ -11,7 +11,7 @@ import type { AddressRequest } from '../channels/address-resolution.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { PublicationParams } from '../rules/publication-params.ts';
 
-/** The id that stands for an absent counter. */
+/** The id that represents an absent counter. */
 export const NO_COUNTER = -1;
 /** `destinationId` for the endpoint itself instead of one of its destinations. */
 export const ENDPOINT_ITSELF = -1;
@@ -156,7 +156,7 @@ export type ReceiverCommand =
   | { readonly kind: 'path-resolved'; readonly target: string; readonly address: SocketAddress | undefined }
   | { readonly kind: 'reject-image'; readonly correlationId: number; readonly reason: string }
   /**
-   * Frees the memory pages of an image's log from position `start` to `end`, which lie in the same term. The pages are
+   * Frees the memory pages of an image's log from position `start` to `end`, which are in the same term. The pages are
    * kept if packets have already reached that range.
    */
   | { readonly kind: 'discard-pages'; readonly correlationId: number; readonly start: number; readonly end: number }

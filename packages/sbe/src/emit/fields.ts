@@ -215,7 +215,7 @@ function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: strin
 }
 
 // Builds the expressions that read and write a single value. The expressions convert between the encoded value and the
-// type in the API. They also include the null value, which is the encoded value that stands for "no value".
+// type in the API. They also include the null value, which is the encoded value that represents "no value".
 
 /** Expressions for one value. */
 export interface Value {

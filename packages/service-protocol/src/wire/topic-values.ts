@@ -34,7 +34,7 @@ export type TopicPermission = TopicAction | 'create';
 
 /**
  * The ACLs of a topic. For each action, they list the callers that the owner allows, by the names of their keys. `'*'`
- * stands for all callers. The owner, the members and the callers that have a grant need no entry.
+ * represents all callers. The owner, the members and the callers that have a grant need no entry.
  */
 export type TopicAccess = { readonly [Action in TopicAction]?: readonly string[] | null | undefined };
 

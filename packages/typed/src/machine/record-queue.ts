@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A queue of byte records, with lookup by key and FIFO removal. The records lie in pages outside the object heap, so
+ * A queue of byte records, with lookup by key and FIFO removal. The records are in pages outside the object heap, so
  * the garbage collector does not visit them. No operation gets slower as the queue grows. See
  * docs/internals/typed-services.md#state.
  *

@@ -39,7 +39,7 @@ export interface StartedRecording {
   readonly position: number;
 }
 
-/** The end of a recording, or of the control session through which the client would learn of that end. */
+/** The end of a recording, or of the control session through which the client would be notified of that end. */
 export interface RecordingEnd {
   readonly cause: Error;
   /** Undefined if the control session was lost. */

@@ -86,7 +86,7 @@ export class IntegrityChecker {
   /**
    * Verifies about `length` bytes, and records corruption.
    *
-   * @returns the corruption; else the position at which to continue, or -1 at the end. Undefined if the position lies
+   * @returns the corruption; else the position at which to continue, or -1 at the end. Undefined if the position is
    * within an intact frame.
    */
   verify(recording: RecordingDescriptor, position: number, length: number): Corruption | number | undefined {

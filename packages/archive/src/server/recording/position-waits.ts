@@ -218,7 +218,7 @@ class RecordingWaits implements Session {
     this.#onClosed();
   }
 
-  /** Responds to each wait whose position is reached or lies beyond `endPosition`. @returns the response count. */
+  /** Responds to each wait whose position is reached or is beyond `endPosition`. @returns the response count. */
   #respond(report: PositionReport, endPosition: number): number {
     const waits = this.#waits;
     this.#waits = [];

@@ -198,9 +198,9 @@ export class Recordings {
     if (mayStartSync) {
       durability.request(recording, position);
     }
-    // If the recorder has just stopped, repeat the last response instead of reporting a newer position. The catalog
-    // learns of the stop only at the end of this duty cycle. Until then no file holds the newer durable position, so a
-    // power failure would lose it.
+    // If the recorder has just stopped, repeat the last response instead of reporting a newer position. The catalog is
+    // notified of the stop only at the end of this duty cycle. Until then no file holds the newer durable position, so
+    // a power failure would lose it.
     return active?.isDone ? durability.lastResult(recording) : durability.poll(recording, position);
   }
 

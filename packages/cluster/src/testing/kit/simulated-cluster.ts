@@ -60,7 +60,7 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   /** The seed for all randomness; default 1. */
   readonly seed?: number;
   /**
-   * Settings for drivers, archives, consensus modules and services, by their property names. Undefined stands for the
+   * Settings for drivers, archives, consensus modules and services, by their property names. Undefined represents the
    * default of a real node.
    */
   readonly properties?: Readonly<Record<string, string | undefined>>;

@@ -227,8 +227,8 @@ function statsOf(name: string): fs.BigIntStats | undefined {
 }
 
 /**
- * Whether the error says that a parent in the path is a file instead of a directory, so the path does not exist. Only
- * some versions of Node throw an error for such a path.
+ * Whether the error indicates that a parent in the path is a file instead of a directory, so the path does not exist.
+ * Only some versions of Node throw an error for such a path.
  */
 function isBelowFile(error: unknown): boolean {
   return (error as NodeJS.ErrnoException).code === 'ENOTDIR';

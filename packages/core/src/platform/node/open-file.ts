@@ -45,7 +45,7 @@ export class NodeOpenFile implements OpenFile {
   dropCache(): void {
     const advise = boundAdvise();
     if (typeof advise === 'function') {
-      advise(this.#descriptor, 0, 0, POSIX_FADV_DONTNEED); // a length of 0 stands for the whole file
+      advise(this.#descriptor, 0, 0, POSIX_FADV_DONTNEED); // a length of 0 represents the whole file
     }
   }
 

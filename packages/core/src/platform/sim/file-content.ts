@@ -43,7 +43,7 @@ export class FileContent {
     return Math.max(0, end - position);
   }
 
-  /** Returns a view of a byte range without copying, or undefined unless it lies within one extent. */
+  /** Returns a view of a byte range without copying, or undefined unless it is within one extent. */
   view(position: number, length: number): Uint8Array | undefined {
     for (const { start, bytes } of this.#extents) {
       if (position >= start && position + length <= Math.min(start + bytes.length, this.#length)) {

@@ -70,7 +70,7 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
       return () => {
         const { initialOffset, skipped } = consumer;
         reset();
-        // Keep the initial offset and record the skip, because an application's own checkpoint may lie before the
+        // Keep the initial offset and record the skip, because an application's own checkpoint may be before the
         // skipped message.
         if (consumer.hasOwnCheckpoint) {
           Object.assign(consumer, { initialOffset, skipped: withOffset(skipped, offset) });

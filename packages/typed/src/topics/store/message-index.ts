@@ -87,7 +87,7 @@ export class MessageIndex {
     return dueMs < 0 ? aheadMs - dueMs : dueMs;
   }
 
-  /** The first message that is due, or that lies beyond the index. */
+  /** The first message that is due, or that is beyond the index. */
   firstDue(nowMs: number, aheadMs: number): { readonly offset: number; readonly dueMs: number } {
     let { offset } = this;
     while (this.dueMsAt(offset, aheadMs) > nowMs) {

@@ -8,7 +8,7 @@ import { DELETION_DELAY_MS, LARGE_STEP_MS } from '@aeron/core/internal';
 /** The time for a new leader to confirm that cluster time is still ahead. After that, the offset is cleared. */
 const CONFIRMATION_MS = 10_000;
 
-/** All times are cluster times. 0 stands for never. */
+/** All times are cluster times. 0 represents never. */
 export interface WallTimeScalars {
   lastEntryMs: number;
   /** The time of the last entry that came more than `LARGE_STEP_MS` after the one before it. */

@@ -22,7 +22,7 @@ const NUMBERS: ReadonlySet<number> = new Set(
     .map(([, number]) => number),
 );
 
-/** Whether an error number of the C library stands for one of the `TRANSIENT_CODES`. */
+/** Whether an error number of the C library represents one of the `TRANSIENT_CODES`. */
 export function isTransient(errno: number): boolean {
   return NUMBERS.has(errno);
 }
