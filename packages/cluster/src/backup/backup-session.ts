@@ -99,7 +99,7 @@ export class BackupSession {
     }
     throw new AeronError(
       'BACKUP_NO_SOURCE',
-      withFields`the endpoint now belongs to another member, or serves another log, than when the backup connected: endpoint=${endpoint}`,
+      withFields`the endpoint has changed to another member or another log since the backup connected: endpoint=${endpoint}`,
     );
   }
 

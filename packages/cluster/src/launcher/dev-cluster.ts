@@ -26,7 +26,7 @@ import { INSPECT_VARIABLE, offsetAddress } from './service-inspector.ts';
 export interface DevClusterOptions {
   readonly nodeCount: number;
   readonly basePort: number;
-  /** Each node has a subdirectory in it. */
+  /** The parent of the nodes' directories. */
   readonly directory: string;
   /** The command that runs one node, and its arguments. */
   readonly program: readonly string[];

@@ -151,7 +151,7 @@ export class RestorePointTaker {
       ) {
         throw new AeronError(
           'CLUSTER',
-          withFields`the endpoint now belongs to another member, or serves another log, than when the backup connected: endpoint=${endpoint}`,
+          withFields`the endpoint has changed to another member or another log since the backup connected: endpoint=${endpoint}`,
         );
       }
       if (this.#snapshotPosition > (this.#base?.snapshots[0]?.logPosition ?? 0)) {

@@ -5,7 +5,7 @@
  */
 import { assert } from '@aeron/base/internal';
 
-/** State → states that may follow it. */
+/** Maps each state to its allowed next states. */
 export type Transitions<S extends string> = Readonly<Record<S, readonly S[]>>;
 
 /** Called after each transition, for example to log it. */

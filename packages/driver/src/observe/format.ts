@@ -41,9 +41,7 @@ export function describeMember({ memberId }: Pick<MemberState, 'memberId'>): str
   return `Member ${memberId ?? '?'}`;
 }
 
-/**
- * Reads a parameter of a channel. It does not use the URI parser, because a counter's label may truncate the channel.
- */
+/** Reads a channel parameter without the URI parser, because a counter's label may truncate the channel. */
 export function channelParameter(channel: string, name: string): string | undefined {
   return channel
     .split(/[?|]/)

@@ -58,9 +58,7 @@ export function checkAllowsManualControl({ controlMode, uri }: Pick<UdpChannel, 
 
 // Decides by tag whether a channel belongs to an existing endpoint. Pure.
 
-/**
- * The current addresses of an endpoint. They can differ from those of its channel, because names are resolved again.
- */
+/** The current addresses of an endpoint. They can differ from the channel's, because names are re-resolved. */
 export interface CurrentAddresses {
   readonly localData: SocketAddress;
   readonly remoteData: SocketAddress;

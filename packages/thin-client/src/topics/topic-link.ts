@@ -110,10 +110,7 @@ export class TopicLink {
     return Math.min(BATCHES_PER_READ * this.batchLength, loopLength);
   }
 
-  /**
-   * The maximum bytes of records per publish command. It is large, because a log entry costs as much as 100 KiB of
-   * data.
-   */
+  /** The maximum bytes of records per publish command. Large, as a log entry costs as much as 100 KiB of data. */
   get publishLength(): number {
     const requestLength = this.#transport.maxRequestBytes();
     return requestLength === undefined

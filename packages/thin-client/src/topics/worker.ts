@@ -23,10 +23,7 @@ import { boundedMs, hasCode } from './topic-link.ts';
 import { LEASE_SLACK_MS, type Membership, WorkerLink, type WorkerListener } from './worker-link.ts';
 
 const NO_TIMEOUT = Number.POSITIVE_INFINITY;
-/**
- * A worker prefetches as many messages as it can handle in one round trip, counting at most this time for the round
- * trip.
- */
+/** A worker prefetches one round trip's worth of messages. This value caps the round-trip time that it assumes. */
 const MAX_PREFETCH_MS = 20;
 /**
  * How long a message may stay queued before it is released. The limit is the shorter of this time and a quarter of the

@@ -59,7 +59,7 @@ export class CallerQuotas {
     return this.#total > 1.5 * limit;
   }
 
-  /** Returns the usage of the identity that holds the most, which is the first to reach its limit. */
+  /** Returns the usage of the identity with the highest usage, which is the first to reach its limit. */
   usage(limit: number): Usage {
     let [identity, used] = ['', 0];
     for (const [holder, amount] of this.#amounts) {

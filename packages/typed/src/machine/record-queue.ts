@@ -214,9 +214,7 @@ export class RecordQueue {
     return true;
   }
 
-  /**
-   * Returns the records as they are now, unaffected by later changes. It copies only the list of pages, not the pages.
-   */
+  /** Returns the current records, unaffected by later changes. Copies only the list of pages, not the pages. */
   frozen(): Iterable<readonly [key: Uint8Array, record: StoredRecord]> {
     const pages = new Pages();
     pages.list = this.#pages.list.slice();

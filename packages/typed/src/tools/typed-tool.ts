@@ -9,9 +9,7 @@ import { type TypedToolCall, typedToolSettings } from './tool-call.ts';
 /** All options of a {@link TypedTool}. */
 export type TypedToolOptions = SettingsOptions<typeof typedToolSettings> & ClusterToolDependencies;
 
-/**
- * Inspects and controls a member or a backup of a typed service on this machine. It holds no resources between calls.
- */
+/** Inspects and controls a member or a backup of a typed service on this machine. Holds no resources between calls. */
 export class TypedTool {
   readonly #context: TypedToolCall;
 

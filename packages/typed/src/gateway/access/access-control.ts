@@ -123,9 +123,7 @@ export class AccessControl {
   }
 }
 
-/**
- * A WebSocket or an HTTP request. It tracks the gateway's resources that it holds, and releases them when it closes.
- */
+/** A WebSocket or an HTTP request. Tracks the gateway resources that it holds, and releases them on close. */
 export abstract class ClientAccess implements Bearer, QuotaHolder {
   readonly address: string;
   readonly network: string;

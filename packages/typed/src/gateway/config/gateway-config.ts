@@ -20,9 +20,7 @@ export interface MemberInfo {
   readonly rules: Rules;
 }
 
-/**
- * The checked options of a gateway, with their defaults. It is plain data, so it can be passed to the gateway's thread.
- */
+/** The validated options of a gateway, with defaults. Plain data, so it can be passed to the gateway's thread. */
 export interface GatewayConfig extends Pick<GatewayOptions, 'tls' | 'peersFile' | 'provider' | 'revokedFile'> {
   /** As in a URL, so an IPv6 address has brackets. */
   readonly host: string;

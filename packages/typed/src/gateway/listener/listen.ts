@@ -26,9 +26,7 @@ import { WebSocketPeer } from './web-socket.ts';
 const CHECK_INTERVAL_MS = 1000;
 /** When the gateway shuts down, clients get this long to read the notice before their sockets are closed. */
 const CLOSE_MS = 500;
-/**
- * The length of the queue of pending TCP connections. It is long, because all clients connect together after a restart.
- */
+/** The length of the TCP accept queue. It is large, because all clients connect together after a restart. */
 const BACKLOG = 4096;
 const PROCESS_LIMITS = '/proc/self/limits';
 

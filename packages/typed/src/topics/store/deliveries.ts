@@ -510,9 +510,7 @@ export class Deliveries {
     }
   }
 
-  /**
-   * Acknowledges each id. It is separate from `settle`, so that V8 does not deoptimise that for each kind of report.
-   */
+  /** Acknowledges each id. Separate from `settle`, so that V8 does not deoptimise `settle` for each report kind. */
   #ackAll(lease: number, ids: readonly number[], nowMs: number): void {
     for (let at = 0; at < ids.length; at++) {
       this.done(lease, ids[at] as number, nowMs);
