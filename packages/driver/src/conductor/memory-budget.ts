@@ -74,7 +74,7 @@ export interface MemoryLengths {
 /** Asserts that the parts fit into `reserved`. `ahead` and `requested` may overlap each other, but not `used`. */
 export function assertPartsFit({ reserved, used, ahead, requested }: MemoryLengths): void {
   assert(Math.min(used, ahead, requested) >= 0, 'a part of the reserved memory is negative');
-  assert(used + Math.max(ahead, requested) <= reserved, 'the used and pending memory exceeds the reserved memory');
+  assert(used + Math.max(ahead, requested) <= reserved, 'memory usage exceeds the reserved memory');
 }
 
 type Resources = Pick<DriverResources, 'config' | 'platform'>;
