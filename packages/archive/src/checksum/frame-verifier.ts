@@ -60,9 +60,7 @@ export class FrameVerifier {
     );
   }
 
-  /**
-   * Verifies the checksum of a frame with a valid header. The buffer must hold the whole frame, unless it is padding.
-   */
+  /** Verifies the checksum of a frame with a valid header. Except for padding, the whole frame must be buffered. */
   isIntact(buffer: AtomicBuffer, offset: number, frameLength: number, position: number): boolean {
     if (position >= this.#spanEnd || position < this.#span.position) {
       this.#enterSpan(position);

@@ -144,9 +144,7 @@ function ruleKey(
   return `${principalKey}/${protocolId}/${actionId ?? 'all'}/${type === undefined ? 'all' : `${typeof type} ${String(type)}`}`;
 }
 
-/**
- * Wraps an authorisation service so that it never throws, and authorises a request only if `service` returns `true`.
- */
+/** Wraps an authorisation service so that it never throws, and authorises only if `service` returns `true`. */
 export function failClosed(service: AuthorisationService, onError: ErrorHandler): AuthorisationService {
   if (service === ALLOW_ALL) {
     return service;

@@ -9,9 +9,7 @@ import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { LocalStatus, LogAppended, LogFailed, LogProgress } from '../../consensus/inputs.ts';
 import type { LogDependencies } from './log-dependencies.ts';
 
-/**
- * The minimum interval between gap checks. An idle driver updates the receiver position late, which looks like a gap.
- */
+/** The minimum interval between gap checks. An idle driver updates the receiver position late, mimicking a gap. */
 const MIN_GAP_CHECK_INTERVAL_NS = 500_000_000;
 const LOG_ENDED = 'log disconnected from leader';
 
