@@ -48,7 +48,7 @@ export const ARCHIVE_INCIDENTS: Readonly<Record<string, ArchiveIncident>> = {
     const { keepPublishing } = await record(fixture);
     fixture.host.disk.faults.readOnlyDirectory = ARCHIVE_DIRECTORY;
     keepPublishing();
-    return { says: /EROFS/, isServing: true };
+    return { says: /EROFS/, isServing: true, warning: /EROFS/ };
   },
   async 'a recording is corrupt'(fixture) {
     const { client, recordingId } = await record(fixture);

@@ -91,7 +91,7 @@ function outcomesOf(cause: Cause, operator: Operator, drivers: DriverState[], lo
       const isRight = isServing
         ? problem === undefined && (cause.warning?.test(warning) ?? true)
         : says.test(problem?.split(/(?<=\]); /)[0] ?? '');
-      check(isRight, `/ready of member ${node.id} says: ${problem}`);
+      check(isRight, `/ready of member ${node.id} says: ${problem ?? warning}`);
     }
   }
   for (const line of log) {

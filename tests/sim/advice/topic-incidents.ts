@@ -9,6 +9,12 @@ export interface TopicContext {
 
 const RESERVE_BYTES = 8 * 1024 * 1024;
 const PURGING = { 'aeron.cluster.retention.snapshots': '1', 'aeron.cluster.retention.interval': '100ms' };
+/** The member serves its other data, but no repair can succeed. */
+const UNREPAIRED = {
+  isServing: true,
+  warning: /service files are corrupt or missing: serviceId=0 length=[1-9]/,
+  never: /service file repaired|problem=(REPAIR_NEEDED|FILE_\w+) .*PROBLEM_RESOLVED/,
+};
 
 export const TOPIC_INCIDENTS: Readonly<Record<string, Incident<TopicContext>>> = {
   'all disks are below the reserve': {
@@ -26,7 +32,7 @@ export const TOPIC_INCIDENTS: Readonly<Record<string, Incident<TopicContext>>> =
       await publishAndPurgeLog(context);
       cluster.nodes.map((node) => node.disk.flipBit(segmentOf(node), 50_000));
       readAll(topic);
-      return { reporters: [leader], says: /corrupt.*topic-2-0\.seg/, isServing: true };
+      return { reporters: [leader], says: /corrupt.*topic-2-0\.seg/, ...UNREPAIRED };
     },
   },
   'the service files of a member are not mounted, and the other archives are unreachable': {
@@ -38,7 +44,7 @@ export const TOPIC_INCIDENTS: Readonly<Record<string, Incident<TopicContext>>> =
       cluster.world.platform(first.host.name).files.rename('/data/cluster/service-files', '/data/unmounted');
       blockArchives(cluster, [leader, second]);
       first.start();
-      return { reporters: [first], says: /ALL files of a service is missing/, isServing: true };
+      return { reporters: [first], says: /ALL files of a service is missing/, ...UNREPAIRED };
     },
   },
 };

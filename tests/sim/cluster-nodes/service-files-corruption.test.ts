@@ -121,6 +121,22 @@ it('a member whose corruption only another one has found learns of it, and gets 
     await site.expectWhole();
   }));
 
+it('a member that starts with a corrupt file logs the problem as resolved only after the repair', () =>
+  withFileFixture(PURGING, async (site) => {
+    const { cluster, followers } = site;
+    const resolutions = () => site.reports(/problem=REPAIR_NEEDED .*PROBLEM_RESOLVED/);
+    await writeAndPurge(site);
+    const repair = await backUp(site);
+    await followers[0].stop();
+    cluster.world.platform(followers[0].host.name).files.rename(FILES_DIRECTORY, '/data/elsewhere');
+    cluster.nodes.filter((node) => node !== followers[0]).map(({ disk }) => disk.flipBit(pathOf('a'), 25_000));
+    await cluster.recover();
+    expect([corruptBytes(followers[0]), resolutions()]).toEqual([10_000, []]);
+    expect(await repair(followers[0])).toMatch(/^0 /);
+    cluster.setIdleStep(50);
+    await cluster.until(() => resolutions().length === 1, 15_000);
+  }));
+
 it('corruption that a backup reports restarts no member, until one reads it and writes it again for all', () =>
   withFileFixture({ stepMs: 8 }, async (site) => {
     const { cluster, followers } = site;

@@ -27,7 +27,7 @@ import { ELECTION_STATES, MODULE_STATES, ROLES } from '../consensus/states.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { CLUSTER_ROLES } from '../state/service-log-state.ts';
 import { CLUSTER_KEY, findClusterCounter } from '../status/cluster-counter-details.ts';
-import { readDiskWarning, readProblems } from '../status/readiness.ts';
+import { readDiskWarning, readFileWarnings, readProblems } from '../status/readiness.ts';
 import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../status/service-metrics.ts';
 import type { NodeSources } from './node-defaults.ts';
 import type { Component } from './start-parts.ts';
@@ -102,12 +102,12 @@ export function healthOf(counters: CountersReader, clusterId: number): NodeHealt
   }
   const electionState = enumNames(ELECTION_STATES)(read('ELECTION_STATE'));
   const problem = readProblems(counters, clusterId).join('; ') || stateProblem(moduleState, electionState);
-  const warning = readDiskWarning(counters, clusterId);
+  const warning = [readDiskWarning(counters, clusterId) ?? [], readFileWarnings(counters, clusterId)].flat().join('; ');
   return {
     isHealthy: true,
     isReady: problem === '',
     ...(problem !== '' && { problem }),
-    ...(warning !== undefined && { warning }),
+    ...(warning !== '' && { warning }),
     role: enumNames(ROLES)(read('CLUSTER_NODE_ROLE')),
     moduleState,
     electionState,

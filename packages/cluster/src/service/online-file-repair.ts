@@ -192,6 +192,7 @@ export class OnlineFileRepair implements CorruptionListener {
   onLoaded({ file, corrupt, problem }: IncompleteFile): void {
     const info = { corrupt, problem, loadedRanges: corrupt, unwritableEnd: corrupt.at(-1)?.to ?? 0 };
     Object.assign(this.#scheduleCheck(file.name), info);
+    this.#updateCounter();
     this.#writeMarkerFile(file.name, 'unverified');
   }
 

@@ -121,14 +121,18 @@ export class Readiness {
   }
 
   clear(subject: string): void {
+    for (const logResolution of this.remove(subject)) {
+      logResolution();
+    }
+  }
+
+  /** Like `clear`, for a problem that persists while the member serves. @returns callbacks that log its resolution. */
+  remove(subject: string): (() => void)[] {
     const problem = this.#problems.get(subject);
-    if (problem !== undefined) {
-      this.#problems.delete(subject);
-      for (const logEnd of problem.resolutionLoggers.values()) {
-        logEnd();
-      }
+    if (this.#problems.delete(subject)) {
       this.#publish();
     }
+    return [...(problem?.resolutionLoggers.values() ?? [])];
   }
 
   /** Writes the problems to the counter's label, root causes first. Truncates messages to fit, but never codes. */
@@ -158,6 +162,16 @@ export function readProblems(counters: CountersReader, clusterId: number): strin
       ? problemInLabel(counters.getCounterLabel(id))
       : undefined,
   );
+}
+
+/** Returns a warning for each service that has unrepaired files. The member stays ready, and serves its other data. */
+export function readFileWarnings(counters: CountersReader, clusterId: number): string[] {
+  return readCounters(counters, CLUSTER_COUNTERS.CONTAINER_CORRUPT_BYTES.typeId, (id) => {
+    const [key, length] = [counters.getCounterKey(id), counters.getCounterValue(id)];
+    return key.getInt32(CLUSTER_KEY.clusterId) === clusterId && length > 0
+      ? `service files are corrupt or missing: serviceId=${key.getInt32(CLUSTER_KEY.serviceId)} length=${length}`
+      : undefined;
+  });
 }
 
 /** Precedes the ids of the members that are low on disk space, in the `CLUSTER_DISK_LEVEL` label. */

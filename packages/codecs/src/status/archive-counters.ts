@@ -248,3 +248,6 @@ export function readRecordingCounterKey(key: AtomicBuffer): RecordingCounterKey 
 export function readArchiveId(key: AtomicBuffer): bigint {
   return key.getBigInt64(0);
 }
+
+/** Precedes an error in the `STORAGE_LOW` label, from a failed recording until the next recording starts. */
+export const RECORDING_FAILURE_MARK = ' recording failed: ';

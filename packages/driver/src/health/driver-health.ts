@@ -3,7 +3,7 @@
  * Reports the health of the processes `aeronmd` and `aeron-archive`. An archive keeps its counters in the CnC file of
  * its driver.
  */
-import { ARCHIVE_COUNTERS, readArchiveId } from '@aeron/codecs/internal';
+import { ARCHIVE_COUNTERS, RECORDING_FAILURE_MARK, readArchiveId } from '@aeron/codecs/internal';
 import type { AtomicBuffer, CountersReader, Logger } from '@aeron/core';
 import { readCounters, threadModule } from '@aeron/core/internal';
 import { stuckAgents } from '../observe/heartbeats.ts';
@@ -61,13 +61,19 @@ export function driverHealthTarget(archive: ArchiveInfo | undefined): HealthTarg
 function archiveHealth(counters: CountersReader, archiveId: bigint, nowMs: number): Health {
   const { HEARTBEAT, STORAGE_LOW } = ARCHIVE_COUNTERS;
   const isOwn = (key: AtomicBuffer): boolean => readArchiveId(key) === archiveId;
-  const storageLevels = readCounters(counters, STORAGE_LOW.typeId, (id) =>
-    isOwn(counters.getCounterKey(id)) ? counters.getCounterValue(id) : undefined,
+  const storageStates = readCounters(counters, STORAGE_LOW.typeId, (id) =>
+    isOwn(counters.getCounterKey(id))
+      ? { isLow: counters.getCounterValue(id) === 1, label: counters.getCounterLabel(id) }
+      : undefined,
   );
   // The driver frees the counters of an archive that has stopped.
-  if (storageLevels.length === 0) {
+  if (storageStates.length === 0) {
     return unhealthy('the archive is not running');
   }
-  const health: Health = storageLevels.includes(1) ? { ...HEALTHY, warning: LOW_STORAGE } : HEALTHY;
+  const [failure] = storageStates.flatMap(({ label }) => label.split(RECORDING_FAILURE_MARK)[1] ?? []);
+  const warning = storageStates.some(({ isLow }) => isLow)
+    ? LOW_STORAGE
+    : failure && `a recording failed, and none has started since: ${failure}`;
+  const health: Health = warning ? { ...HEALTHY, warning } : HEALTHY;
   return withProblems(health, stuckAgents(counters, HEARTBEAT.typeId, nowMs, isOwn));
 }

@@ -19,7 +19,7 @@ export interface Health {
   readonly isHealthy: boolean;
   readonly isReady: boolean;
   readonly problem?: string;
-  /** Set if disk space is low. The server stays ready, because clients must reach the server to delete data. */
+  /** A problem with which the server stays ready, because clients can still read or delete data. */
   readonly warning?: string;
 }
 

@@ -7,8 +7,9 @@
  */
 import type { Counter, Image } from '@aeron/client';
 import { addCounter, type PendingResource } from '@aeron/client/internal';
+import { RECORDING_FAILURE_MARK } from '@aeron/codecs/internal';
 import { counterReference, StateMachine, type Transitions, withFields } from '@aeron/core/internal';
-import { recordingCounter } from '../../common/archive-counters.ts';
+import { archiveCounter, recordingCounter } from '../../common/archive-counters.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { RecordingStoppedReply, SyncPolicy } from '../../recorder/recorder-commands.ts';
 import { beginEpoch, hasUnprotectedFrames } from '../../storage/commit-record-changes.ts';
@@ -126,8 +127,17 @@ export class ActiveRecording implements Session {
     this.#stopPosition = position;
     if (error !== undefined) {
       this.fail(new ArchiveError(error.code, error.message));
+      // A full disk has its own warning, which ends when space is freed.
+      this.#publishFailure(error.code === 'STORAGE_SPACE' ? undefined : error.message);
     }
     this.#state.transition('STOPPED');
+  }
+
+  /** Sets or clears the failure that `/ready` reports as a warning. */
+  #publishFailure(message: string | undefined): void {
+    const { archiveId, counters } = this.#dependencies;
+    const { label } = archiveCounter('STORAGE_LOW', archiveId);
+    counters.storageLow.updateLabel(message === undefined ? label : label + RECORDING_FAILURE_MARK + message);
   }
 
   fail(error: Error): void {
@@ -254,6 +264,7 @@ export class ActiveRecording implements Session {
     const { joinPosition, subscriberPositionId } = image;
     const { aeron, durability, logger, recorder, recordingEvents, sessions } = this.#dependencies;
     counter.set(joinPosition);
+    this.#publishFailure(undefined);
     this.#signal(this.#info.startSignal, joinPosition);
     this.#elapsedMs = logger.startTimer();
     const details = withFields`recordingId=${this.recordingId} position=${joinPosition} streamId=${recording.streamId} channel=${recording.strippedChannel}`;

@@ -30,6 +30,7 @@ import {
 import { restartRequest } from '../../protocol/restart-request.ts';
 import { describeRecording, durablePosition } from '../../recordings/archive-calls.ts';
 import { corruptionText } from '../../recordings/snapshot-format.ts';
+import { readFileWarnings } from '../../status/readiness.ts';
 import { ControlToggle } from '../base/control-toggle.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import { TaskQueue } from '../base/task-queue.ts';
@@ -87,6 +88,8 @@ export class RecoveryMonitor {
   readonly #recoveryProbe: RecoveryProbe;
   readonly #isHelloSent: boolean;
   readonly #tasks = new TaskQueue();
+  /** Callbacks that log the end of a repair. */
+  readonly #resolutionLoggers: (() => void)[] = [];
   #checkAtNs = 0;
   #scrubAtNs = 0;
   /** The end of the log when the member last completed an election. */
@@ -123,7 +126,8 @@ export class RecoveryMonitor {
     if (memberFiles.record.isRejoining) {
       memberFiles.changeWithOneSync({ isRejoining: false });
     }
-    readiness.clear(REPAIR_SUBJECT);
+    this.#resolutionLoggers.push(...readiness.remove(REPAIR_SUBJECT));
+    this.#logIfRepaired();
     this.hasRejectedLeader = false;
     this.#joinedPosition = recording.position;
     this.#electionPosition = undefined;
@@ -134,8 +138,19 @@ export class RecoveryMonitor {
     this.#tasks.close();
   }
 
+  /** A member serves even with corrupt service files, so a completed election does not prove a repair. */
+  #logIfRepaired(): void {
+    const { aeron, config } = this.#dependencies;
+    if (this.#resolutionLoggers.length > 0 && readFileWarnings(aeron.countersReader, config.clusterId).length === 0) {
+      for (const logResolution of this.#resolutionLoggers.splice(0)) {
+        logResolution();
+      }
+    }
+  }
+
   *#check(nowNs: number): Task<void> {
     const { archive, memberFiles } = this.#dependencies;
+    this.#logIfRepaired();
     memberFiles.syncCommit();
     const corruptions = yield* listCorruption(archive);
     if (corruptions.length > 0) {
