@@ -68,6 +68,14 @@ function restartAll(cluster: Tallies, release: Release<Tally>): void {
   }
 }
 
+async function roll(cluster: Tallies, release: Release<Tally>, nodes = cluster.nodes): Promise<void> {
+  for (const node of nodes) {
+    cluster.deploy(node, release);
+    await cluster.until(() => node.isReady);
+  }
+  await cluster.settle();
+}
+
 const isRejected = ({ failure }: SimulatedNode): boolean => REJECTION.test(failure?.message ?? '');
 
 async function expectNoService(cluster: Tallies, hasStopped = isRejected): Promise<void> {
@@ -124,18 +132,10 @@ describe.each([
 ])('a release whose minReaderVersion %s', (_, minReaderVersion) => {
   const release = { ...newer, service: (): Tally => ({ ...createTally(true), minReaderVersion }) };
 
-  async function upgrade(cluster: Tallies, nodes: readonly SimulatedNode<Tally>[]): Promise<void> {
-    for (const node of nodes) {
-      cluster.deploy(node, release);
-      await cluster.until(() => node.isReady);
-    }
-    await cluster.settle();
-  }
-
   it.each([1, 3])('cannot be rolled back before its first snapshot, once all %d members run it', (nodes) =>
     simulate({ ...divergingOptions, ...older, nodes }, async (cluster) => {
       await cluster.snapshot();
-      await upgrade(cluster, cluster.nodes);
+      await roll(cluster, release);
       await send(await cluster.connect(), 'on', 'add');
       restartAll(cluster, older);
       await expectNoService(cluster, ({ failure }) => /the log requires.* does not declare/.test(`${failure}`));
@@ -149,8 +149,9 @@ describe.each([
     simulate({ ...options, ...older }, async (cluster) => {
       await cluster.settle();
       const last = await cluster.awaitLeader();
-      await upgrade(
+      await roll(
         cluster,
+        release,
         cluster.nodes.filter((node) => node !== last),
       );
       last.kill();
@@ -164,6 +165,83 @@ describe.each([
       expect(await send(await cluster.connect(), 'get')).toBe(2);
     }));
 });
+
+describe('a release without a declaration', () => {
+  const release = { ...newer, service: () => createTally(true) };
+  const properties = { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' };
+
+  it('is shown for all members only when its marker is committed', () =>
+    simulate({ ...options, ...older }, async (cluster) => {
+      const tool = async (...args: string[]) =>
+        runTool(cluster, (await cluster.awaitLeader()).host.name, ['/data/cluster', ...args]);
+      const upgradedCount = async () => JSON.stringify(await tool('members')).match(/ 0\.0\.2 /g)?.length;
+      const last = await cluster.awaitLeader();
+      await roll(
+        cluster,
+        release,
+        cluster.nodes.filter((node) => node !== last),
+      );
+      await last.stop();
+      await cluster.awaitLeader();
+      await tool('suspend');
+      cluster.deploy(last, release);
+      await cluster.advance(6000);
+      expect(await upgradedCount()).toBe(2);
+      await tool('resume');
+      await cluster.settle();
+      expect(await upgradedCount()).toBe(3);
+    }));
+
+  it('does not stop a standby that is upgraded last', () =>
+    simulate({ ...options, ...older, nodes: 1, properties }, async (cluster) => {
+      const voter = await cluster.awaitLeader();
+      const standby = cluster.addNode({ standby: true });
+      standby.start();
+      await cluster.until(() => standby.isReady);
+      await roll(cluster, release, [voter]);
+      await cluster.throughout(20_000, () => expect(standby.failure).toBeUndefined());
+    }));
+});
+
+it('allows a rollback from a third release, although only one member replays the feature flag', () => {
+  const third = { appVersion: '0.0.3', service: (): Tally => ({ ...createTally(true), minReaderVersion: '0.0.2' }) };
+  return simulate({ ...options, ...third }, async (cluster) => {
+    await send(await cluster.connect(), 'on', 'add');
+    const first = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode<Tally>;
+    await roll(cluster, newer, [first]);
+    await cluster.snapshot();
+    await roll(
+      cluster,
+      newer,
+      cluster.nodes.filter((node) => node !== first),
+    );
+    const { host } = await cluster.awaitLeader();
+    await runTool(cluster, host.name, ['/data/cluster', 'transfer-leadership', String(first.id)]);
+    await cluster.until(() => cluster.leader === first);
+    expect(await send(await cluster.connect(), 'add')).toBe(20);
+    await cluster.throughout(3000, () => expect(cluster.nodes.filter(({ failure }) => failure)).toHaveLength(0));
+  });
+});
+
+it('advises a way to start if snapshots have a pending marker, and an older leader followed', () =>
+  simulate(divergingOptions, async (cluster) => {
+    const former = await commitWithoutMarker(cluster, 'on');
+    const others = cluster.nodes.filter((node) => node !== former);
+    expect(cluster.requestSnapshot()).toBe(true);
+    await cluster.advance(1500);
+    for (const node of cluster.nodes) {
+      node.kill();
+    }
+    cluster.deploy(former, older);
+    cluster.deploy(others[0] as SimulatedNode<Tally>, newer);
+    await cluster.until(() => /invalidate-latest-snapshot/.test(`${others[0]?.failure}`));
+    for (const { host } of others) {
+      await runTool(cluster, host.name, ['/data/cluster', 'invalidate-latest-snapshot']);
+    }
+    restartAll(cluster, older);
+    await cluster.awaitLeader();
+    expect(await send(await cluster.connect(), 'add')).toBe(1);
+  }));
 
 it('allows a rollback after members started with the feature flag on, and it was turned off', () =>
   simulate(options, async (cluster) => {

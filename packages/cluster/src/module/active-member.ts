@@ -142,7 +142,7 @@ export class ActiveMember {
     this.#queries = new Queries(sessions, settings, { links, serviceLink, hasJavaPeer });
     const changes = new MemberChanges(
       sessions,
-      { links, inbox, configurations },
+      { links, inbox, configurations, markers: serviceLink.markers },
       this.maintenance,
       dependencies.memberPositions,
     );

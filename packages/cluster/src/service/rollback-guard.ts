@@ -136,7 +136,9 @@ export class RollbackGuard {
       return;
     }
     if (this.#pending === undefined) {
-      if (link.hasExtendedProtocol && !config.acceptsChangedCode) {
+      // A rise before the loaded snapshot was not replayed, so this service could not have noticed it.
+      const wasReplayed = marker.logPosition > (this.#snapshot?.logPosition ?? 0);
+      if (wasReplayed && link.hasExtendedProtocol && !config.acceptsChangedCode) {
         requireSameBuild(marker, config);
       }
     } else if (marker.minReaderVersion >= this.#pending.minReaderVersion) {

@@ -4,10 +4,15 @@ import type { MinReaderMarkerFields } from '@aeron/codecs/internal-cluster';
 import { BASELINE_POSITION, FIRST_VERSION } from '../../config/snapshot-versions.ts';
 
 export interface MarkerLog {
-  /** The oldest app version among the members, or 0 while the version of a voter is unknown. */
+  /** The oldest app version among the members, or 0 while the version of a member is unknown. */
   oldestAppVersion(): number;
-  /** @returns false if the log is back pressured. */
-  append(marker: MinReaderMarkerFields): boolean;
+  /** @returns the log position after the marker, or undefined if the log is back pressured. */
+  append(marker: MinReaderMarkerFields): number | undefined;
+}
+
+interface LeaderState {
+  readonly leadershipTermId: number;
+  readonly commitPosition: number;
 }
 
 export class MarkerRequests {
@@ -16,6 +21,8 @@ export class MarkerRequests {
   /** The markers to append in the current term. */
   #requests: MinReaderMarkerFields[] = [];
   #leadershipTermId: number | undefined;
+  /** The log position after the last marker of the current term. */
+  #endPosition = 0;
 
   add(marker: MinReaderMarkerFields): void {
     if (marker.logPosition !== BASELINE_POSITION) {
@@ -28,27 +35,43 @@ export class MarkerRequests {
 
   /** Must be called on the leader. @returns the number of markers that were appended. */
   poll(leadershipTermId: number, log: MarkerLog): number {
+    this.#enterTerm(leadershipTermId);
+    let count = 0;
+    for (let index = 0; index < this.#requests.length; index++) {
+      const marker = this.#requests[index] as MinReaderMarkerFields;
+      // A service repeats its request in each term, so requests of earlier terms are dropped.
+      const isStale = marker.leadershipTermId !== leadershipTermId;
+      const endPosition = !isStale && isDue(marker, log.oldestAppVersion()) ? log.append(marker) : undefined;
+      if (isStale || endPosition !== undefined) {
+        this.#requests.splice(index--, 1);
+        this.#endPosition = endPosition ?? this.#endPosition;
+        count += isStale ? 0 : 1;
+      }
+    }
+    return count;
+  }
+
+  /** Whether the leader has a marker that is due, but not committed yet. */
+  hasUncommitted({ leadershipTermId, commitPosition }: LeaderState, oldestAppVersion: number): boolean {
+    this.#enterTerm(leadershipTermId);
+    return this.#endPosition > commitPosition || this.#requests.some((marker) => isDue(marker, oldestAppVersion));
+  }
+
+  /** Requests the baselines again in each term, because an election may truncate an uncommitted marker. */
+  #enterTerm(leadershipTermId: number): void {
     if (leadershipTermId !== this.#leadershipTermId) {
-      // Repeat the baselines in each term, because an election may truncate an uncommitted marker.
       const baselines = [...this.#baselines.values()].filter(
         ({ minReaderVersion }) => minReaderVersion > FIRST_VERSION,
       );
       const rises = this.#requests.filter(({ logPosition }) => logPosition !== BASELINE_POSITION);
       this.#requests = [...baselines.map((marker) => ({ ...marker, leadershipTermId })), ...rises];
       this.#leadershipTermId = leadershipTermId;
+      this.#endPosition = 0;
     }
-    let count = 0;
-    for (let index = 0; index < this.#requests.length; index++) {
-      const marker = this.#requests[index] as MinReaderMarkerFields;
-      // A service repeats its request in each term, so requests of earlier terms are dropped.
-      const isStale = marker.leadershipTermId !== leadershipTermId;
-      // A baseline waits for the end of a rolling upgrade, because its marker stops the older members.
-      const isDue = marker.logPosition !== BASELINE_POSITION || log.oldestAppVersion() >= marker.minReaderVersion;
-      if (isStale || (isDue && log.append(marker))) {
-        this.#requests.splice(index--, 1);
-        count += isStale ? 0 : 1;
-      }
-    }
-    return count;
   }
+}
+
+/** A baseline waits for the end of a rolling upgrade, because its marker stops the older members. */
+function isDue({ logPosition, minReaderVersion }: MinReaderMarkerFields, oldestAppVersion: number): boolean {
+  return logPosition !== BASELINE_POSITION || oldestAppVersion >= minReaderVersion;
 }

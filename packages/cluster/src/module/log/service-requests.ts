@@ -131,7 +131,7 @@ export class LeaderAppender {
     this.#markers = markers;
     this.#markerLog = {
       oldestAppVersion,
-      append: (marker) => publisher.appendMinReaderMarker({ ...marker, timestamp: clusterClock.time() }) !== undefined,
+      append: (marker) => publisher.appendMinReaderMarker({ ...marker, timestamp: clusterClock.time() }),
     };
   }
 

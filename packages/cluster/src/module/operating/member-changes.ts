@@ -33,6 +33,7 @@ import {
   RESPONSE_CODES,
 } from '../../protocol/member-request.ts';
 import { CONSENSUS_SUBJECT } from '../../status/readiness.ts';
+import type { MarkerRequests } from '../base/marker-requests.ts';
 import { mayRequest } from '../base/request-actions.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { MemberPositions } from '../log/service-requests.ts';
@@ -89,6 +90,7 @@ interface Attempt {
 
 interface ChangePeers extends Pick<Peers, 'inbox' | 'links'> {
   readonly configurations: ConfigurationExchange;
+  readonly markers: MarkerRequests;
 }
 
 export class MemberChanges {
@@ -122,13 +124,13 @@ export class MemberChanges {
     return this.#membersWith(this.#memberStates()) as ClusterMemberInfo[];
   }
 
-  /** The oldest app version among the members, or 0 while the version of a voter is unknown. Call it on a leader. */
+  /** The oldest app version among the members, or 0 while the version of a member is unknown. Call it on a leader. */
   get oldestAppVersion(): number {
     const { config, membership } = this.#dependencies;
     let oldest = config.appVersion;
-    for (const { id, role } of membership.configuration.members) {
+    for (const { id } of membership.configuration.members) {
       if (id !== membership.memberId) {
-        oldest = Math.min(oldest, this.#builds.get(id)?.appVersion ?? (role === 'voter' ? 0 : oldest));
+        oldest = Math.min(oldest, this.#builds.get(id)?.appVersion ?? 0);
       }
     }
     return oldest;
@@ -338,7 +340,10 @@ export class MemberChanges {
 
   #ownBuild(): typeof UNKNOWN_BUILD {
     const { build, newestLevel } = SUPPORTED_LEVELS;
-    return { build, newestLevel, appVersion: this.#dependencies.config.appVersion };
+    const { config, view } = this.#dependencies;
+    // Operators enable a feature flag once all members show the new version, so the marker must be committed by then.
+    const isPending = view.role === 'LEADER' && this.#peers.markers.hasUncommitted(view, this.oldestAppVersion);
+    return { build, newestLevel, appVersion: isPending ? 0 : config.appVersion };
   }
 
   #memberStates(): MemberState[] {
