@@ -15,15 +15,18 @@ export interface Figure {
 }
 
 export const AGAINST_JAVA = {
-  ipcRate: ofJava('IPC: rate', 'million/s', 'ipc-rate', 'ipc.rate.offer.32.1x1.poll'),
-  exclusiveRate: ofJava('IPC: exclusive rate', 'million/s', 'exclusive-rate', 'ipc.rate.exclusive.32.1x1.poll'),
-  ipcTrip: ofJava('IPC: round trip', 'µs', 'ipc-trip', 'ipc.ping.32.p50'),
-  udpRate: ofJava('UDP: rate, ours with offload', 'thousand/s', 'udp-rate', 'udp.rate.32.1408'),
-  udpTrip: ofJava('UDP: round trip', 'µs', 'udp-trip', 'udp.ping.32.1408.p50'),
-  udpTail: ofJava('UDP: p99.9 of a round trip', 'µs', 'udp-trip', 'udp.ping.32.1408.p99.9'),
+  ipcRate: ofJava('IPC: throughput', 'million/s', 'ipc-rate', 'ipc.rate.offer.32.1x1.poll'),
+  exclusiveRate: ofJava('IPC: exclusive throughput', 'million/s', 'exclusive-rate', 'ipc.rate.exclusive.32.1x1.poll'),
+  ipcTrip: ofJava('IPC round trip: p50', 'µs', 'ipc-trip', 'ipc.ping.32.p50'),
+  ipcP99: ofJava('IPC round trip: p99', 'µs', 'ipc-trip', 'ipc.ping.32.p99'),
+  ipcP999: ofJava('IPC round trip: p99.9', 'µs', 'ipc-trip', 'ipc.ping.32.p99.9'),
+  udpRate: ofJava('UDP: throughput, ours with offload', 'thousand/s', 'udp-rate', 'udp.rate.32.1408'),
+  udpTrip: ofJava('UDP round trip: p50', 'µs', 'udp-trip', 'udp.ping.32.1408.p50'),
+  udpP99: ofJava('UDP round trip: p99', 'µs', 'udp-trip', 'udp.ping.32.1408.p99'),
+  udpP999: ofJava('UDP round trip: p99.9', 'µs', 'udp-trip', 'udp.ping.32.1408.p99.9'),
   recording: ofJava('archive: recording', 'thousand/s', 'archive', 'archive.288.record'),
   replay: ofJava('archive: replay', 'thousand/s', 'archive', 'archive.288.replay'),
-  clusterRate: ofJava('synced cluster: rate', 'thousand/s', 'cluster', 'rate'),
+  clusterRate: ofJava('synced cluster: throughput', 'thousand/s', 'cluster', 'rate'),
   clusterTrip: ofJava('synced cluster: polled round trip', 'ms', 'cluster', 'tripMs'),
 };
 
@@ -31,11 +34,11 @@ export const AGAINST_NATS = {
   ipc: ofNats('request over IPC', 'µs', 'request.ipc', 'callUs'),
   udp: ofNats('request over UDP', 'µs', 'request.udp', 'callUs'),
   rawCall: ofNats('clustered service: one call', 'ms', 'replicated.raw', 'callMs'),
-  rawRate: ofNats('clustered service: sustained rate', 'calls/s', 'replicated.raw', 'sustainedRate'),
+  rawRate: ofNats('clustered service: sustained throughput', 'calls/s', 'replicated.raw', 'sustainedRate'),
   typedCall: ofNats('typed service: one command', 'ms', 'replicated.typed', 'callMs'),
-  typedRate: ofNats('typed service: sustained rate', 'calls/s', 'replicated.typed', 'sustainedRate'),
+  typedRate: ofNats('typed service: sustained throughput', 'calls/s', 'replicated.typed', 'sustainedRate'),
   publish: ofNats('topic: one publish', 'ms', 'replicated.topics', 'publishMs'),
-  publishRate: ofNats('topic: publish rate', 'thousand/s', 'replicated.topics', 'publishRate'),
+  publishRate: ofNats('topic: publish throughput', 'thousand/s', 'replicated.topics', 'publishRate'),
   workRate: ofNats('topic: shared work', 'thousand/s', 'replicated.topics', 'workRate'),
 };
 
@@ -52,7 +55,7 @@ export const LIFE_CYCLE = {
   killGapMs: 'longest gap: the leader is killed',
 };
 
-/** Adds p99 and memory after each sustained rate, at the highest rate that both sides have sustained in all rounds. */
+/** Adds p99 and memory after each sustained throughput, at the highest rate that both sides always sustained. */
 export function withTails(record: readonly Measurement[], figures: readonly Figure[]): Figure[] {
   return figures.flatMap((figure) => {
     if (figure.value !== 'sustainedRate') {
@@ -61,7 +64,7 @@ export function withTails(record: readonly Measurement[], figures: readonly Figu
     const { ours, peer } = compare(record, figure);
     const perSecond = Math.min(ours.min, peer.min);
     const nameOf = (what: string): string =>
-      figure.name.replace('sustained rate', `${what} at ${rounded(perSecond)}/s`);
+      figure.name.replace('sustained throughput', `${what} at ${rounded(perSecond)}/s`);
     return [
       figure,
       { ...figure, name: nameOf('p99'), unit: 'ms', value: nameAtRate('p99Ms', perSecond) },

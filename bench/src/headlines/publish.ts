@@ -22,6 +22,7 @@ import { checkOrigins, type Measurement, readRecord, roundsOf } from './record.t
 import { type Curve, curvesOf, tailChart } from './tail-curves.ts';
 
 const PAGE = 'docs/performance.md';
+const FIRST_PAGES = ['README.md', 'docs/README.md'];
 
 /** @returns the paths of the files. */
 export async function writeDocs(root: string): Promise<string[]> {
@@ -54,6 +55,9 @@ export function publishedFiles(root: string, record: readonly Measurement[]): Re
   const subtitle = `Warm, on one machine over loopback; ${method}.`;
   return {
     [PAGE]: Object.entries(parts).reduce(withPart, readFileSync(join(root, PAGE), 'utf8')),
+    ...Object.fromEntries(
+      FIRST_PAGES.map((path) => [path, withPitch(readFileSync(join(root, path), 'utf8'), pitchText(record))]),
+    ),
     'docs/images/against-java.svg': ratioChart('Java Aeron', `${subtitle} The programs poll in a loop.`, java),
     'docs/images/against-nats.svg': ratioChart(
       'NATS',
@@ -71,13 +75,33 @@ function headlineText(record: readonly Measurement[]): string {
   const { ipcRate, udpRate, clusterRate } = AGAINST_JAVA;
   const { ipc, udp, rawCall, typedCall } = AGAINST_NATS;
   return [
-    `This implementation reaches ${times(ipcRate)} the message rate of Java Aeron over shared memory (IPC),`,
+    `This implementation reaches ${times(ipcRate)} the throughput of Java Aeron over shared memory (IPC),`,
     `${times(udpRate)} over UDP, and ${times(clusterRate)} in a cluster that syncs to disk.`,
     `Back-to-back requests take ${time(ipc)} over IPC and ${time(udp)} over UDP,`,
     `against ${time(udp, 'peer')} with NATS.`,
     `A replicated, synced call takes ${time(rawCall)} with a clustered service and ${time(typedCall)} with a typed one,`,
     `against ${time(rawCall, 'peer')} for a publish to NATS JetStream.`,
   ].join(' ');
+}
+
+/** The figures on the first screen of the README and of the site. */
+function pitchText(record: readonly Measurement[]): string {
+  const { ours, ratio } = compare(record, AGAINST_JAVA.ipcRate);
+  const [ipc, udp] = [compare(record, AGAINST_NATS.ipc), compare(record, AGAINST_NATS.udp)];
+  return [
+    `${rounded(ours.median, 2)} million 32-byte messages per second over shared memory,`,
+    `${rounded(ratio.median, 2)} times Java Aeron's throughput.`,
+    `A request takes ${rounded(ipc.ours.median)} µs over shared memory and ${rounded(udp.ours.median)} µs over loopback UDP,`,
+    `against ${rounded(udp.peer.median)} µs with NATS.`,
+  ].join(' ');
+}
+
+function withPitch(page: string, text: string): string {
+  const pitch = /(?<=^\*\*\[Performance\].* on two cores:\*\* ).*/m;
+  if (!pitch.test(page)) {
+    throw new Error(`each of these pages needs its line about performance: pages=${FIRST_PAGES}`);
+  }
+  return page.replace(pitch, text);
 }
 
 function originOf(record: readonly Measurement[], method: string): string {
@@ -103,7 +127,7 @@ function tailTable(curves: readonly Curve[]): string {
     );
     return points.some((point) => point !== undefined) ? [[`${rounded(perSecond)}/s: p50; p99`, 'ms', ...cells]] : [];
   });
-  const rates = ['sustained rate', 'calls/s', ...curves.map(({ sustainedRate }) => cell(sustainedRate))];
+  const rates = ['sustained throughput', 'calls/s', ...curves.map(({ sustainedRate }) => cell(sustainedRate))];
   return markdownTable(['load', 'unit', ...curves.map(({ name }) => name)], [...lines, rates]);
 }
 

@@ -57,7 +57,7 @@ export async function tailChart(curves: readonly Curve[]): Promise<string> {
     marginLeft: 50,
     marginBottom: 45,
     fx: { label: null },
-    x: { type: 'log', label: 'offered calls a second', ticks: rates, tickFormat: ',', inset: 15 },
+    x: { type: 'log', label: 'offered calls per second', ticks: rates, tickFormat: ',', inset: 15 },
     y: { type: 'log', label: 'ms', labelAnchor: 'center', grid: true, tickFormat: '~g', nice: true },
     color: { domain: curves.map(({ name }) => name), scheme: 'category10' },
     marks: [
