@@ -4,6 +4,10 @@ import { Worker } from 'node:worker_threads';
 import { NodeClock } from './clock.ts';
 
 describe('NodeClock', () => {
+  it('starts beyond the range of int32, so that V8 does not discard optimised code later', () => {
+    expect(new NodeClock().nanoTime()).toBeGreaterThanOrEqual(2 ** 31);
+  });
+
   it('has the same time in all worker threads', async () => {
     const clock = new NodeClock();
     const before = clock.nanoTime();

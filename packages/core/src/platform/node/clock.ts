@@ -32,6 +32,11 @@ const PAUSE_TICKS = 20;
 /** This many ticks of a pause still count as elapsed time, so that heartbeat timers fire right after the pause. */
 const COUNTED_TICKS = 10;
 const TWO_POW_32 = 4294967296;
+/**
+ * `nanoTime` starts beyond the range of int32. Otherwise V8 would optimise all timing code for small integers, and
+ * discard that code two seconds later, when the first messages flow.
+ */
+const FIRST_READING_NS = 2n ** 31n;
 
 // The clock is read into this array, because optimised code then creates no BigInt. The alternative,
 // `performance.now()`, allocates a number on Node 20.
@@ -50,7 +55,7 @@ function zeroWords(): Float64Array {
   const originNs = threadOriginNs();
   const nowNs = originNs + readClock();
   // Ignore an inherited origin that is in the future (the system time was set back): timers need a positive time.
-  const zero = typeof inherited === 'bigint' && inherited < nowNs ? inherited : nowNs;
+  const zero = typeof inherited === 'bigint' && inherited < nowNs ? inherited : nowNs - FIRST_READING_NS;
   // The cast is needed because `setEnvironmentData` accepts any cloneable value, although its type does not say so.
   setEnvironmentData(ZERO_KEY, zero as unknown as number);
   const threadZero = zero - originNs;
