@@ -44,6 +44,7 @@ export * from './logbuffer/offer-result.ts';
 export * from './logbuffer/packed-messages.ts';
 export * from './logbuffer/payload-copy.ts';
 export * from './logbuffer/position.ts';
+export * from './logbuffer/prefaulter.ts';
 export * from './logbuffer/producer-position.ts';
 export * from './logbuffer/publication-log.ts';
 export * from './logbuffer/publisher-limit.ts';

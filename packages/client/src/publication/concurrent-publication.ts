@@ -142,7 +142,8 @@ export class ConcurrentPublication extends Publication {
     }
     this.limit.position[0] = position;
     if (this.limit.admits(length, log.maxMessageLength)) {
-      openWindow(log, this.limit.value);
+      this.prefaulter.advance(this.limit.position, this.limit.value);
+      openWindow(log, this.limit.value, this.prefaulter.duePosition);
       return 0;
     }
     this.windowWatch.requestArm();

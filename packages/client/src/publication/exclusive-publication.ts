@@ -215,7 +215,8 @@ export class ExclusivePublication extends Publication {
     const position = log.termBeginPosition + log.termOffset;
     this.limit.position[0] = position;
     if (this.limit.admits(length, maxLength)) {
-      openWindow(log, this.limit.value);
+      this.prefaulter.advance(this.limit.position, this.limit.value);
+      openWindow(log, this.limit.value, this.prefaulter.duePosition);
       return 0;
     }
     this.windowWatch.requestArm();

@@ -34,8 +34,9 @@ export function closeWindow(log: PublicationLog): void {
  * Caches the flow-control window for the current term (`log.termId`), which enables the fast path.
  *
  * @param limit an array whose element 0 holds the publisher limit. The limit must be greater than the tail.
+ * @param end an array whose element 0 holds a position at which the fast path must stop before the limit.
  */
-export function openWindow(log: PublicationLog, limit: Float64Array): void {
+export function openWindow(log: PublicationLog, limit: Float64Array, end = limit): void {
   const position = limit[0] as number;
   const high = Math.floor(position / TWO_POW_32);
   const termCount = (log.termId - log.initialTermId) | 0;
@@ -43,7 +44,7 @@ export function openWindow(log: PublicationLog, limit: Float64Array): void {
   log.limitLow = (position - high * TWO_POW_32) | 0;
   log.windowTermId = log.termId;
   log.tailWord = TAILS_WORD + (log.partitionIndex << 1);
-  log.windowOffset = Math.min(position - termCount * log.termLength, log.termLength) | 0;
+  log.windowOffset = Math.min(Math.min(position, end[0] as number) - termCount * log.termLength, log.termLength) | 0;
 }
 
 /** Whether the limit has not changed since the window was opened. */

@@ -10,13 +10,12 @@
  * The log is a ring. After a whole lap, the oldest pages are the ones that the writer uses next. The writer must
  * therefore be paused while those pages are released.
  */
+import { FAST_BYTES_PER_SECOND } from '@aeron/codecs/internal';
 import { type AtomicCounter, type CycleTime, type ErrorHandler, NS_PER_SECOND, toError } from '@aeron/core/internal';
 import type { MappedLog } from '../resources/mapped-log.ts';
 import type { LogReservation } from './log-reservation.ts';
 
-/** A stream above this rate counts as fast, and keeps its pages. At this rate, page faults take 1.5 % of a core. */
-const FAST_BYTES_PER_SECOND = 8 * 1024 * 1024;
-/** A stream also counts as fast if it fills this many terms per second, because a small log soon reuses its pages. */
+/** A stream with a small log soon reuses its pages, so it also counts as fast at this many terms per second. */
 const FAST_TERMS_PER_SECOND = 2;
 /** A slow stream above this rate releases pages between the timer ticks too. */
 const BUSY_BYTES_PER_SECOND = 256 * 1024;
