@@ -190,7 +190,7 @@ export function requireCapableLeader(leaderVersion: number, rise: VersionRise, r
     const details = withFields`leaderVersion=${version} minReaderVersion=${formatVersion(rise.minReaderVersion)} logPosition=${rise.logPosition}`;
     throw new AeronError(
       'CLUSTER_APP_VERSION',
-      withFields`the log enables a feature flag that an older leader ignored, so acknowledged results would change: ${details}. Start all members with version ${version}, take a snapshot, and then upgrade again. If that version rejects a member's snapshot, run "cluster-tool CLUSTER_DIR invalidate-latest-snapshot" on that member`,
+      withFields`a log entry raised minReaderVersion above the leader's version, so acknowledged results could change: ${details}. If version ${version} already has that feature flag, correct minReaderVersion. Otherwise start all members with version ${version}, take a snapshot, and then upgrade again. If that version rejects a member's snapshot, run "cluster-tool CLUSTER_DIR invalidate-latest-snapshot" on that member`,
     );
   }
 }
