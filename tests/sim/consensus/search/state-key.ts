@@ -68,7 +68,7 @@ const PEER: Fields<Peer> = {
 const ELECTOR: Fields<Elector> = {
   name: ({ name }) => name,
   ...exempt(TIMING, 'sinceMs', 'randomDelayMs', 'stoppedLeaderId'),
-  skipped: JAVA,
+  skippedTerms: JAVA,
   rejection: 'A rejection fails the search.',
 };
 
