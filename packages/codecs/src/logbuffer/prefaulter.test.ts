@@ -42,6 +42,21 @@ it('interrupts less than 0.1 % of the short messages of a fast stream, and none 
   expect(Math.max(...interruptions)).toBeLessThanOrEqual(RING_LENGTH);
 });
 
+it('rarely stops the fast path after the first lap, and touches pages again when the stream slows down', () => {
+  let nowNs = 0;
+  const prefaulter = new Prefaulter(terms, { nanoTime: () => nowNs });
+  const advanceBy = (bytesPerSecond: number): number => {
+    const position = prefaulter.duePosition[0] as number;
+    prefaulter.advance(Float64Array.of(position), Float64Array.of(position + TERM_LENGTH));
+    const length = (prefaulter.duePosition[0] as number) - position;
+    nowNs += (length * 1e9) / bytesPerSecond;
+    return length;
+  };
+  expect(Array.from({ length: 1000 }, () => advanceBy(1e9)).at(-1)).toBeGreaterThan(TERM_LENGTH);
+  advanceBy(FAST_BYTES_PER_SECOND / 2);
+  expect(advanceBy(FAST_BYTES_PER_SECOND / 2)).toBeLessThan(2 * PAGE_LENGTH);
+});
+
 it('stays within the limit, and close to the writer after a short burst', () => {
   const frameLength = fc.integer({ min: 1, max: 2000 }).map((count) => 32 * count);
   fc.assert(

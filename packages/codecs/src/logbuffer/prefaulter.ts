@@ -52,7 +52,10 @@ export class Prefaulter {
     const batchLength = Math.min(Math.max(burstLength * BATCH_FRACTION, PAGE_LENGTH), MAX_BATCH_LENGTH);
     let end = Math.max(this.#touchedEnd, Math.ceil(position / PAGE_LENGTH) * PAGE_LENGTH);
     if (burstLength > ringLength) {
-      end = position + MAX_BATCH_LENGTH; // all pages are mapped after a whole lap
+      // All pages are mapped after a whole lap. They stay mapped if the stream is still fast at the next check.
+      end = position + FAST_BYTES_PER_SECOND;
+      this.#burstPosition = position - ringLength;
+      this.#burstNs = nowNs - (ringLength * NS_PER_SECOND) / FAST_BYTES_PER_SECOND;
     } else {
       const maxEnd = Math.min(end + batchLength, limit[0] as number);
       for (; end + PAGE_LENGTH <= maxEnd; end += PAGE_LENGTH) {
