@@ -346,7 +346,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     return await this.#run(openReplay(this.#session, target), options?.signal);
   }
 
-  /** Closes the session, and the Aeron client unless the application supplied it. Idempotent. Never rejects. */
+  /** Closes the session, and the Aeron client unless the application supplied it. Idempotent; never rejects. */
   async close(): Promise<void> {
     this.#runner.stop();
     this.#session.close();

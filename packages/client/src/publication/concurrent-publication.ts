@@ -11,6 +11,7 @@ import {
   closeWindow,
   DATA_HEADER_BLOCK_LENGTH,
   openWindow,
+  Prefaulter,
   producerPosition,
   seekTail,
   tryAppendArray,
@@ -38,6 +39,8 @@ import { Publication } from './publication.ts';
  * @source aeron-client/ConcurrentPublication
  */
 export class ConcurrentPublication extends Publication {
+  readonly #prefaulter = new Prefaulter(this.log.terms, this.conductor.waitSchedule.platform.clock);
+
   override get position(): number {
     const { log } = this;
     return this.closed ? CLOSED : producerPosition(log.metadata, log.termLength, log.initialTermId);
@@ -142,8 +145,8 @@ export class ConcurrentPublication extends Publication {
     }
     this.limit.position[0] = position;
     if (this.limit.admits(length, log.maxMessageLength)) {
-      this.prefaulter.advance(this.limit.position, this.limit.value);
-      openWindow(log, this.limit.value, this.prefaulter.duePosition);
+      this.#prefaulter.advance(this.limit.position, this.limit.value);
+      openWindow(log, this.limit.value, this.#prefaulter.duePosition);
       return 0;
     }
     this.windowWatch.requestArm();

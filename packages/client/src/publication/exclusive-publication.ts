@@ -16,6 +16,7 @@ import {
   exclusivePosition,
   openExclusive,
   openWindow,
+  Prefaulter,
   prepareBlockExclusive,
   throwLength,
   tryAppendArrayExclusive,
@@ -45,6 +46,8 @@ import { Publication, type PublicationParameters } from './publication.ts';
  * @source aeron-client/ExclusivePublication
  */
 export class ExclusivePublication extends Publication {
+  readonly #prefaulter = new Prefaulter(this.log.terms, this.conductor.waitSchedule.platform.clock);
+
   /** For the conductor: applications call `Aeron.addExclusivePublication`. @internal */
   constructor(parameters: PublicationParameters) {
     super(parameters);
@@ -215,8 +218,8 @@ export class ExclusivePublication extends Publication {
     const position = log.termBeginPosition + log.termOffset;
     this.limit.position[0] = position;
     if (this.limit.admits(length, maxLength)) {
-      this.prefaulter.advance(this.limit.position, this.limit.value);
-      openWindow(log, this.limit.value, this.prefaulter.duePosition);
+      this.#prefaulter.advance(this.limit.position, this.limit.value);
+      openWindow(log, this.limit.value, this.#prefaulter.duePosition);
       return 0;
     }
     this.windowWatch.requestArm();

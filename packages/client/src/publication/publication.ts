@@ -17,7 +17,6 @@ import {
   LOG_METADATA_WAIT_QUEUES_OFFSET,
   type LogBuffers,
   logWaitQueue,
-  Prefaulter,
   PublicationLog,
   PublisherLimit,
   positionAfterClaim,
@@ -168,8 +167,6 @@ export abstract class Publication {
   /** @internal */
   protected readonly limit: PublisherLimit;
   /** @internal */
-  protected readonly prefaulter: Prefaulter;
-  /** @internal */
   protected readonly dataWaitQueue: WaitQueue = NO_WAIT_QUEUE;
   /** Armed by each back-pressured offer, so that the driver wakes this client when the limit moves. @internal */
   protected readonly windowWatch: Watch;
@@ -213,7 +210,6 @@ export abstract class Publication {
     this.yielder = waits.yielder;
     this.dataWaitQueue = logWaitQueue(waits.file, log.metadata, 'data');
     this.limit = new PublisherLimit(log, logWaitQueue(waits.file, log.metadata, 'consumed'));
-    this.prefaulter = new Prefaulter(log.terms, waits.platform.clock);
     this.#window = new WakeSource(waits);
     this.windowWatch = waits.watch(logWaitQueue(waits.file, log.metadata, 'window'), 'on-demand', this.#window);
     this.#queue = new OfferQueue(this, parameters.conductor, this.#window);
