@@ -26,30 +26,34 @@ function checkSymmetry(Message: MessageClass, bytes: Uint8Array, schemaVersion: 
   return true;
 }
 
-it.each(variants(SEEDS, (seed) => seed <= 8))('encode accepts all that decode returns: seed %d', (seed) => {
-  const file = { path: 'trial.xml', text: randomSchema(seed, true) };
-  const { schema, messages, definitions } = readSchema(file, () => file, 'bigint');
-  const writers = loadMessages(file.text);
-  const readers = seed % 2 === 0 ? writers : loadMessages(file.text, 'number');
-  const random = new SeededRandom(seed);
-  const outcomes = new Set<boolean>();
-  for (const message of messages) {
-    const [Writer, Reader] = [writers, readers].map((all) => all.get(message.templateId)) as [
-      MessageClass,
-      MessageClass,
-    ];
-    for (const values of fc.sample(valuesOf(message, definitions), { seed, numRuns: 20 })) {
-      const valid = Writer.encode(values);
-      expect(checkSymmetry(Writer, valid, schema.version)).toBe(true);
-      for (let round = 0; round < 25; round++) {
-        const bytes = valid.slice();
-        // Entirely random bytes are nearly always rejected, so most rounds change only a few.
-        for (let count = round === 0 ? bytes.length : 1 + random.nextInt(3); count > 0; count--) {
-          bytes[random.nextInt(bytes.length)] = random.chance(0.5) ? random.pick(EDGES) : random.nextInt(256);
+// With seeds 24 and 45, all members of an optional composite read as empty, although their bytes are not null values.
+it.each(variants(SEEDS, (seed) => seed <= 8 || seed === 24 || seed === 45))(
+  'encode accepts all that decode returns: seed %d',
+  (seed) => {
+    const file = { path: 'trial.xml', text: randomSchema(seed, true) };
+    const { schema, messages, definitions } = readSchema(file, () => file, 'bigint');
+    const writers = loadMessages(file.text);
+    const readers = seed % 2 === 0 ? writers : loadMessages(file.text, 'number');
+    const random = new SeededRandom(seed);
+    const outcomes = new Set<boolean>();
+    for (const message of messages) {
+      const [Writer, Reader] = [writers, readers].map((all) => all.get(message.templateId)) as [
+        MessageClass,
+        MessageClass,
+      ];
+      for (const values of fc.sample(valuesOf(message, definitions), { seed, numRuns: 20 })) {
+        const valid = Writer.encode(values);
+        expect(checkSymmetry(Writer, valid, schema.version)).toBe(true);
+        for (let round = 0; round < 25; round++) {
+          const bytes = valid.slice();
+          // Entirely random bytes are nearly always rejected, so most rounds change only a few.
+          for (let count = round === 0 ? bytes.length : 1 + random.nextInt(3); count > 0; count--) {
+            bytes[random.nextInt(bytes.length)] = random.chance(0.5) ? random.pick(EDGES) : random.nextInt(256);
+          }
+          outcomes.add(checkSymmetry(Reader, bytes, schema.version));
         }
-        outcomes.add(checkSymmetry(Reader, bytes, schema.version));
       }
     }
-  }
-  expect(outcomes).toContain(false);
-});
+    expect(outcomes).toContain(false);
+  },
+);

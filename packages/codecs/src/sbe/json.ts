@@ -164,10 +164,16 @@ export class SbeJsonReader {
   }
 
   #isNull(field: SbeFieldLayout, start: number): boolean {
-    const { composite, nullValue } = field;
-    return composite === undefined
-      ? this.#values(field, start).every((value) => value === nullValue || Object.is(value, nullValue))
-      : (composite.fields ?? []).every((member) => !this.#has(member) || this.#isNull(member, start + field.offset));
+    const { as, composite, nullValue } = field;
+    if (composite !== undefined) {
+      return (composite.fields ?? []).every(
+        (member) => !this.#has(member) || this.#isNull(member, start + field.offset),
+      );
+    }
+    // A string ends at its first 0, so the bytes after it don't matter.
+    const isString = as !== undefined && as !== 'bytes' && nullValue === 0;
+    const values = this.#values(field, start).slice(0, isString ? 1 : undefined);
+    return values.every((value) => value === nullValue || Object.is(value, nullValue));
   }
 }
 

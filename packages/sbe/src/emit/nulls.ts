@@ -42,6 +42,13 @@ function holdsNull(field: Field, { isLittleEndian }: Schema): string {
     return field.sinceVersion > 0 ? `this.${field.name}?.isNull === true` : `this.${field.name}.isNull`;
   }
   const { encoding, count, at, value } = elementsOf(field);
+  // A getter also returns an empty value for other bytes: a string ends at its first 0, and a 64-bit number is rounded.
+  if (field.type.kind === 'text' && value === '0') {
+    return `this.${field.name} === ''`;
+  }
+  if (field.type.kind === 'number' && field.nullValue !== undefined) {
+    return `this.${field.name} === undefined`;
+  }
   const read = is64Bit(encoding) ? readBigint(encoding, isLittleEndian, at) : readNumber(encoding, isLittleEndian, at);
   const test = value === 'NaN' ? `Number.isNaN(${read})` : `${read} === ${value}`;
   return count === 1 ? test : `Array.from({ length: ${count} }).every((_, index) => ${test})`;
