@@ -144,9 +144,8 @@ export class EngineFlyweight {
   /** Whether each member has its null value. */
   get isNull(): boolean {
     return this.buffer.getUint16(this.offset) === 65535 && this.buffer.getUint8(this.offset + 2) === 255
-      && Array.from({ length: 3 }).every((_, index) => this.buffer.getUint8(this.offset + 3 + index * 1) === 0)
-      && this.buffer.getInt8(this.offset + 6) === -128 && this.buffer.getUint8(this.offset + 7) === 255
-      && this.booster.isNull;
+      && this.manufacturerCode === '' && this.buffer.getInt8(this.offset + 6) === -128
+      && this.buffer.getUint8(this.offset + 7) === 255 && this.booster.isNull;
   }
 
   /** Writes the null value of each member. */

@@ -99,8 +99,7 @@ export class PositionFlyweight {
   /** Whether each member has its null value. */
   get isNull(): boolean {
     return Number.isNaN(this.buffer.view.getFloat64(this.offset))
-      && Number.isNaN(this.buffer.view.getFloat64(this.offset + 8))
-      && this.buffer.view.getInt16(this.offset + 16) === -32768;
+      && Number.isNaN(this.buffer.view.getFloat64(this.offset + 8)) && this.altitude === undefined;
   }
 
   /** Writes the null value of each member. */
