@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Only the client of a cluster. Importing it loads no member, no archive, no tool and no media driver. The main entry
- * exports the same classes.
+ * The entry point that exports only the cluster client. Importing it loads no member, no archive, no tool and no media
+ * driver. The main entry point exports the same classes.
  *
  * @packageDocumentation
  */

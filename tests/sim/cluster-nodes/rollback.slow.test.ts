@@ -192,6 +192,16 @@ describe('a release without a declaration', () => {
       expect(await upgradedCount()).toBe(3);
     }));
 
+  it('is not shown for all members by a former leader, whose marker may not be committed', () =>
+    simulate({ ...options, ...older }, async (cluster) => {
+      await roll(cluster, release);
+      const former = await cluster.awaitLeader();
+      cluster.partition(former);
+      await cluster.until(() => former.role !== 'LEADER', 30_000);
+      const output = await runTool(cluster, former.host.name, ['/data/cluster', 'members']);
+      expect(JSON.stringify(output).match(/ 0\.0\.2\b/g)).toHaveLength(1);
+    }));
+
   it('does not stop a standby that is upgraded last', () =>
     simulate({ ...options, ...older, nodes: 1, properties }, async (cluster) => {
       const voter = await cluster.awaitLeader();
@@ -281,6 +291,91 @@ it.each([
     expect(await send(await cluster.connect(), 'add')).toBe(2);
   }),
 );
+
+it('the new build does not enable a feature flag that the old build ignored in the term of its last snapshot', () =>
+  simulate({ ...divergingOptions, ...older }, async (cluster) => {
+    await cluster.snapshot();
+    await cluster.settle();
+    expect(await send(await cluster.connect(), 'on', 'add')).toBe(1);
+    restartAll(cluster, newer);
+    await expectNoService(cluster, ({ failure }) => /leaderVersion=0.0.1 minReaderVersion=0.0.2/.test(`${failure}`));
+  }));
+
+it("a member whose snapshot is from the new build still knows that the term's leader is older", () =>
+  simulate({ ...divergingOptions, ...older }, async (cluster) => {
+    await cluster.settle();
+    const first = cluster.nodes.find((node) => node !== cluster.leader) as SimulatedNode<Tally>;
+    await roll(cluster, newer, [first]);
+    await cluster.snapshot();
+    await roll(cluster, newer, [first]);
+    await send(await cluster.connect(), 'on');
+    await cluster.until(() => !first.isRunning);
+    expect(first.failure?.cause).toMatchObject({ code: 'CLUSTER_APP_VERSION' });
+  }));
+
+describe('a feature flag of a release without a declaration, which only one member of the next release replays', () => {
+  /** `extend` enables a second feature flag. */
+  const third = {
+    appVersion: '0.0.3',
+    service: (): Tally => {
+      const tally = createTally(true);
+      let isExtended = false;
+      return {
+        ...tally,
+        onSessionMessage(session, timestamp, buffer, offset, length, header) {
+          isExtended ||= buffer.getUtf8(offset, length) === 'extend';
+          tally.onSessionMessage?.call(this, session, timestamp, buffer, offset, length, header);
+        },
+        minReaderVersion() {
+          return isExtended ? '0.0.3' : this.isOn ? '0.0.2' : '0.0.1';
+        },
+      };
+    },
+  };
+  const undeclared = { ...divergingOptions, service: () => createTally(true) };
+  const transfer = (cluster: Tallies, from: SimulatedNode, to: SimulatedNode) =>
+    runTool(cluster, from.host.name, ['/data/cluster', 'transfer-leadership', String(to.id)]);
+
+  /** Upgrades all members. `replayer` is a follower, and the others start from a later snapshot. */
+  async function upgrade(cluster: Tallies) {
+    await send(await cluster.connect(), 'on', 'add');
+    const last = await cluster.awaitLeader();
+    const [replayer, leader] = cluster.nodes.filter((node) => node !== last) as [typeof last, typeof last];
+    await roll(cluster, third, [replayer]);
+    await cluster.snapshot();
+    await roll(cluster, third, [leader]);
+    await transfer(cluster, last, leader);
+    await cluster.until(() => cluster.leader === leader);
+    await roll(cluster, third, [last]);
+    return { replayer, leader };
+  }
+
+  it('does not prevent a rollback after two snapshots', () =>
+    simulate(undeclared, async (cluster) => {
+      const { replayer } = await upgrade(cluster);
+      await send(await cluster.connect(), 'off');
+      await cluster.snapshot();
+      await cluster.snapshot();
+      cluster.deploy(replayer, older);
+      await cluster.until(() => replayer.isReady || !replayer.isRunning);
+      expect(replayer.failure).toBeUndefined();
+    }));
+
+  it('does not stop the others when that member appends the marker of a second flag', () =>
+    simulate(undeclared, async (cluster) => {
+      const { replayer, leader } = await upgrade(cluster);
+      const client = await cluster.connect();
+      await cluster.settle();
+      leader.pause('service');
+      expect(client.offer(Buffer.from('extend'))).toBeGreaterThan(0);
+      await cluster.advance(200);
+      await transfer(cluster, leader, replayer);
+      await cluster.advance(1000);
+      leader.resume();
+      await cluster.throughout(15_000, () => expect(cluster.nodes.filter(({ failure }) => failure)).toHaveLength(0));
+      expect(cluster.leader).toBe(replayer);
+    }));
+});
 
 it('a member whose snapshot is from the old build accepts a feature flag in the same term', () =>
   simulate(options, async (cluster) => {

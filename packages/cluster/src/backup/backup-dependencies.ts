@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The state that the parts of a backup share, and the events for the application. */
+/** The state that the components of a `ClusterBackup` share, and the events that it emits. */
 import type { EventEmitter } from 'node:events';
 import type { Aeron, Counter, Subscription } from '@aeron/client';
 import type { MemberFiles } from '../files/member-files.ts';
@@ -7,7 +7,7 @@ import type { RecordingLog } from '../files/recording-log.ts';
 import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
 import type { BackupPlan } from './backup-options.ts';
 
-/** The states of a backup, with the codes that its counter shows. */
+/** The states of a backup, with the numeric codes that its state counter shows. */
 export const CLUSTER_BACKUP_STATES = {
   BACKUP_QUERY: 0,
   SNAPSHOT_RETRIEVE: 1,
@@ -22,7 +22,7 @@ export const CLUSTER_BACKUP_STATES = {
 /** The current step of a backup. */
 export type ClusterBackupState = keyof typeof CLUSTER_BACKUP_STATES;
 
-/** A snapshot that the source of a backup offers. The recording is in the archive of that member. */
+/** A snapshot that the backup can copy from its source member. The recording is in that member's archive. */
 export type BackupSnapshot = Pick<
   RecordingLogEntry,
   'recordingId' | 'leadershipTermId' | 'termBaseLogPosition' | 'logPosition' | 'serviceId'
@@ -46,28 +46,30 @@ export interface ClusterBackupEvents {
     clusterMembers: string,
     snapshotsToRetrieve: readonly BackupSnapshot[],
   ];
-  /** The recording log has new terms or snapshots, and is durable. */
+  /** New leadership terms or snapshots were added to the recording log, and are durable. */
   recordingLogUpdated: [entries: readonly RecordingLogEntry[], snapshotsRetrieved: readonly RecordingLogEntry[]];
-  /** The copy of the log grew. The recording is in the backup's archive. */
+  /** More of the log was copied. `recordingId` identifies the copy in the backup's archive. */
   liveLogProgress: [logPosition: number, recordingId: number];
   /** The backup copied everything that its source had at the last query. */
   caughtUp: [logPosition: number];
   /**
-   * The backup lost its source or found none. The backup retries after the cool-down. Every election in the cluster
-   * also causes this event.
+   * The backup lost its source member or found none, and retries after `coolDownIntervalNs`. Every election in the
+   * cluster also causes this event.
    */
   possibleFailure: [error: Error];
 }
 
 export interface BackupDependencies extends BackupPlan {
   readonly aeron: Aeron;
-  /** Receives the responses to queries. */
+  /** Receives the members' responses to backup queries. */
   readonly subscription: Subscription;
   readonly memberFiles: MemberFiles;
   readonly recordingLog: RecordingLog;
   readonly counters: Readonly<Record<'state' | 'logPosition' | 'queryDeadline' | 'snapshots', Counter>>;
   readonly emit: EventEmitter<ClusterBackupEvents>['emit'];
-  /** Emits `recordingLogUpdated` if there are new entries, including any from a failed backup session. */
+  /**
+   * Emits `recordingLogUpdated` if there are new entries, including any that an earlier, failed backup session added.
+   */
   readonly emitNewEntries: () => void;
   readonly enter: (state: ClusterBackupState) => void;
 }

@@ -40,8 +40,8 @@ export interface ClusterBackupDependencies extends Omit<ServerDependencies, 'env
   /** Options for the client of the local archive, which stores the backup. By default it uses IPC. */
   readonly archive?: Omit<ArchiveClientOptions, 'aeron'>;
   /**
-   * Options for the client that connects to a member's archive. The member's endpoint is put into the request channel.
-   * By default, the response channel uses a free UDP port on the host of `catchupEndpoint`.
+   * Options for the client that connects to a member's archive. The backup sets the request channel's endpoint to that
+   * of the member's archive. By default, the response channel uses a free UDP port on the host of `catchupEndpoint`.
    */
   readonly clusterArchive?: Omit<ArchiveClientOptions, 'aeron'>;
   /** Supplies the credentials that authenticate the backup to the consensus modules. */
@@ -201,13 +201,13 @@ export const clusterBackupSettings = settingsTable(
       property: 'aeron.cluster.backup.progress.timeout',
       default: '10s',
       min: '1ms',
-      doc: 'Timeout for log replication that makes no progress while the member has more data.',
+      doc: 'How long log replication may stall while the source member still has data to send.',
     }),
     replicationProgressTimeoutNs: duration({
       property: 'aeron.cluster.replication.progress.timeout',
       default: '10s',
       min: '1ms',
-      doc: 'Timeout for snapshot replication that makes no progress.',
+      doc: 'How long snapshot replication may stall before it fails.',
     }),
     archiveControlChannel: channelSettings.rows.archiveControlChannel,
     archiveControlStreamId: channelSettings.rows.archiveControlStreamId,

@@ -59,7 +59,7 @@ export class BackupSession {
     this.#task = this.#run(endpoints);
   }
 
-  /** @throws Error that ends the backup session. */
+  /** Advances the session. @throws Error if the session has failed. The caller must then close the session. */
   poll(): void {
     this.#sourceArchive?.poll();
     this.#log.poll();
@@ -99,14 +99,14 @@ export class BackupSession {
     }
     throw new AeronError(
       'BACKUP_NO_SOURCE',
-      withFields`the endpoint has changed to another member or another log since the backup connected: endpoint=${endpoint}`,
+      withFields`the source endpoint now reports a different member id or log recording than when the backup connected: endpoint=${endpoint}`,
     );
   }
 
   *#query(endpoints: readonly string[]): Task<BackupSource> {
     const { config, counters, emit, enter, platform } = this.#dependencies;
-    // A tool can request a query by setting this deadline. So the next deadline is set before the query: setting it
-    // afterwards would overwrite a request that a tool made in between.
+    // A tool can trigger a query by changing this deadline counter. Set the next deadline before the query, because
+    // setting it afterwards would overwrite a change that a tool made during the query.
     counters.queryDeadline.set(Math.floor(platform.clock.epochMs() + config.intervalNs / NS_PER_MS));
     enter('BACKUP_QUERY');
     const source = yield* findSource(this.#dependencies, endpoints);
@@ -143,8 +143,8 @@ export class BackupSession {
       progressTimeoutNs: config.replicationProgressTimeoutNs,
     };
     if (stored !== undefined) {
-      // The snapshot is already stored, but its files are checked. This replaces a file that the operator deleted
-      // because it was corrupt.
+      // The snapshot is already stored, but check its service files. If the operator deleted a corrupt file, this
+      // copies it again.
       const lists = yield* this.#storedLists(stored);
       yield* this.#copyFiles(from, lists, lists);
       return;
@@ -156,7 +156,7 @@ export class BackupSession {
       yield* this.#copyFiles(from, wantedLists, yield* this.#storedLists(latestSnapshots(recordingLog.entries) ?? []));
     }
     this.#hasCheckedFiles = true;
-    // Add the copies to the recording log immediately, so that a later failure does not cause a second copy. The
+    // Add the copies to the recording log immediately, so that they are not copied again after a later failure. The
     // consensus module's entry comes last, because that entry marks the set of snapshots as complete.
     for (const copy of copies.sort((a, b) => b.serviceId - a.serviceId)) {
       recordingLog.appendSnapshot({ ...copy, timestamp: Number(copy.timestamp) });
@@ -177,8 +177,8 @@ export class BackupSession {
   }
 
   /**
-   * Copies the files of the services. All members have the same files, so if the source's copy is corrupt, another
-   * member's copy is used.
+   * Copies the service files. All members have the same files, so a file that is corrupt on the source is copied from
+   * another member.
    */
   *#copyFiles(from: CopySource, wantedLists: FileLists, storedLists: FileLists): Task<void> {
     const { config, memberFiles, logger, platform } = this.#dependencies;
@@ -195,8 +195,8 @@ export class BackupSession {
   }
 
   /**
-   * Stores the member configuration. Call it before copying the log that these members committed, so that a restore
-   * never pairs that log with an older configuration that has fewer voters.
+   * Stores the member configuration. Call it before copying the log that these members committed. Otherwise a restore
+   * could combine that log with an older configuration that has fewer voters.
    */
   static storeMembers(memberFiles: BackupDependencies['memberFiles'], configuration: MemberConfiguration): void {
     const stored = memberFiles.record.backedUpConfiguration;
@@ -225,7 +225,7 @@ export class BackupSession {
     }
   }
 
-  /** Follows the log until the next query is due. */
+  /** Keeps copying the log until it is time for the next backup query. */
   *#follow(source: RecordedLog): Task<void> {
     const {
       counters,
@@ -302,7 +302,7 @@ class LiveLog {
     return this.recordingId;
   }
 
-  /** Reports the progress. @throws AeronError if the copy stopped. */
+  /** Updates the log position counter and emits `liveLogProgress`. @throws AeronError if copying has stopped. */
   poll(): void {
     const { counters, emit } = this.#dependencies;
     if (this.#failure !== undefined) {

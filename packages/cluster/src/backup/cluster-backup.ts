@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `ClusterBackup`, its assembly and its agent. */
+/** `ClusterBackup`, the code that starts its components, and its agent. */
 import { EventEmitter } from 'node:events';
 import { ArchiveError } from '@aeron/archive';
 import { protectRecordings } from '@aeron/archive/internal';
@@ -113,8 +113,8 @@ export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements 
   }
 }
 
-// Assembles a backup: mark file, recording log, Aeron client, counters, local archive. A step that fails undoes those
-// before it.
+// Creates a backup's components in order: mark file, recording log, Aeron client, counters, local archive session. If a
+// step fails, the earlier steps are undone.
 
 function assembleBackup(plan: BackupPlan, emit: BackupDependencies['emit']): Promise<Server> {
   const { config, logger, platform, properties } = plan;
@@ -252,8 +252,8 @@ function writeHeader({ config }: BackupPlan, markFile: MarkFile, archiveStreamId
   });
 }
 
-// The agent of a backup. It copies from one member until that fails, which is one backup session. After a cool-down, it
-// starts the next session.
+// The agent of a backup. It runs one backup session at a time, which copies from one member until it fails. After the
+// cool-down interval, the agent starts the next session.
 //
 // @source aeron-cluster/ClusterBackupAgent
 
@@ -309,7 +309,7 @@ class BackupAgent implements Agent {
   }
 
   /**
-   * Rotates the endpoints for each session, so that a member that responds but can't deliver doesn't block the backup.
+   * Rotates the endpoints for each session, so that a member that responds but sends no data can't block the backup.
    */
   #nextEndpoints(): string[] {
     const endpoints = this.#dependencies.config.clusterConsensusEndpoints;

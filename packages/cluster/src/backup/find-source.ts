@@ -47,7 +47,9 @@ export interface BackupSource {
 
 export type QueryDependencies = Pick<BackupDependencies, 'aeron' | 'config' | 'credentialsSupplier' | 'subscription'>;
 
-/** Queries the members one after the other. @throws AeronError with each member's reason, if none can be the source. */
+/**
+ * Queries the members one by one. @throws AeronError if none can be the source. The error lists the reason for each.
+ */
 export function* findSource(dependencies: QueryDependencies, endpoints: readonly string[]): Task<BackupSource> {
   const { sourceType } = dependencies.config;
   const problems: MessageText[] = [];
@@ -151,14 +153,14 @@ export interface BackupQuery {
   /** The channel to the member's consensus endpoint. */
   readonly channel: string;
   readonly streamId: number;
-  /** The subscription on which the response arrives. The query polls it, and drops all other messages. */
+  /** The subscription on which the response arrives. The query polls it, and discards all unrelated messages. */
   readonly subscription: Subscription;
-  /** The channel on which the member reaches `subscription`. */
+  /** The channel on which the member sends its response to `subscription`. */
   readonly responseChannel: string;
   readonly timeoutNs: number;
-  /** Output: the configurations that arrive before the response, by the sender's member id. */
+  /** Filled in by the query: the member configurations that arrive before the response, by the sender's member id. */
   readonly configurations: Map<number, MemberConfiguration>;
-  /** Output: the origin and summary messages that arrive before the response. */
+  /** Filled in by the query: the `BackupOrigin` and `BackupSummary` messages that arrive before the response. */
   readonly preface: { origin: BackupSource['origin']; summary: BackupSource['summary'] };
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
   /** Requests the newest snapshots at or before this log position. Default: no limit. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds the position at which the copy of the log resumes. Equal positions don't prove that two logs are equal, so the
- * end of the copy is compared with the source.
+ * Finds the position at which the backup resumes copying the log. The source's log may have different data at the same
+ * positions, so the end of the copy is compared with it.
  */
 
 import type { RecordingDescriptor } from '@aeron/archive';
@@ -80,7 +80,7 @@ function* hash(
   const checkProgress = watchProgress(platform.clock, config.progressTimeoutNs, 'log comparison stalled:');
   const task = hashReplay(replay.image, params.position + params.length, 'fragment');
   try {
-    // A replay that closes early never yields a hash, so the wait for the hash fails as stalled.
+    // A replay that closes early returns no hash. The loop then continues until `checkProgress` reports a stall.
     let step = task.next();
     for (; !step.done || step.value === undefined; step = task.next()) {
       checkProgress(replay.image.position);

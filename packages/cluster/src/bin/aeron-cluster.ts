@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The aeron-cluster command: one node, or for development a whole cluster on this machine.
+ * The aeron-cluster command. It runs one node, or an entire development cluster on this machine.
  *
  * @source aeron-cluster/ClusteredMediaDriver
  */
@@ -44,7 +44,7 @@ import { WatchedCluster } from '../launcher/watched-cluster.ts';
 const settings = settingsTable({
   parts: list({
     default: NODE_PARTS.join(),
-    doc: 'Parts of the node that this process runs. The others run in other processes.',
+    doc: 'Parts of the node that this process runs. Run the remaining parts in other processes.',
   }),
   ...healthSettings.rows,
   nodes: integer({ default: 3, min: 1, max: 9, doc: 'Number of nodes of a development cluster.' }),
@@ -60,14 +60,14 @@ const settings = settingsTable({
   }),
   watch: boolean({
     default: false,
-    doc: 'Restart the services when one of their source files changes. The new code replays the log.',
+    doc: 'Restart the services when one of their source files changes. The restarted services replay the log with the new code.',
   }),
   inspect: boolean({
     default: false,
     doc: 'Let a debugger attach to the services. A service may pause at a breakpoint for up to an hour.',
   }),
   inspectAddress: text({
-    doc: `Like --inspect, but at another address than ${DEFAULT_INSPECT_ADDRESS}. Each additional service and node uses the next port. Anyone who can connect can run arbitrary code.`,
+    doc: `Like --inspect, but listens on this address instead of ${DEFAULT_INSPECT_ADDRESS}. Each additional service and node uses the next port. Anyone who can connect can run arbitrary code.`,
   }),
 });
 
@@ -100,7 +100,7 @@ void runProgram({
     { usage: '<command>', doc: 'the command to run' },
     {
       usage: '[services...]',
-      doc: 'JavaScript or TypeScript modules whose export `createService` returns a replicated service; also files and presets that end with .properties',
+      doc: 'JavaScript or TypeScript modules whose export `createService` returns a replicated service. An argument that ends with .properties is read as a settings file or preset',
     },
   ],
   presets: new URL('../../presets/', import.meta.url),
@@ -148,7 +148,7 @@ async function runNode({
     throw new ConfigurationError(`unknown node parts: --parts ${parts.join()} (expected some of ${NODE_PARTS.join()})`);
   }
   const properties = { ...sources.properties };
-  // A joining member gets no default endpoints, because other machines could not reach localhost.
+  // A member that joins an existing cluster gets no default endpoints, because other machines can't reach localhost.
   if (!(sources.environment.AERON_CLUSTER_JOIN ?? properties['aeron.cluster.join'])) {
     properties['aeron.cluster.members'] ??=
       sources.environment.AERON_CLUSTER_MEMBERS ?? formatClusterMembers(planMembers(['localhost']));
@@ -202,7 +202,7 @@ async function runDevCluster({
     environment,
     logger,
   };
-  // `node --watch` sees only the modules of this process, which does not load the services.
+  // Under `node --watch`, watch the services here. Node watches only this process, which does not load them.
   const isWatching = watch || isWatched();
   // Always print the hint under tsx, because `tsx watch` can't be distinguished from plain `tsx`.
   if (!isWatching && execArgv.some((each) => /[\\/]tsx[\\/]dist[\\/]preflight/.test(each))) {
@@ -216,7 +216,7 @@ async function runDevCluster({
     : new DevCluster(options);
   const restartStopped = () => signal.aborted || cluster.restartStopped();
   process.on('SIGUSR2', restartStopped);
-  // Windows has no SIGUSR2, so a parent process can send 'revive' instead.
+  // Windows has no SIGUSR2, so a parent process can send the message 'revive' to restart stopped nodes.
   process.on('message', (message) => message === 'revive' && restartStopped());
   signal.addEventListener('abort', () => void cluster.close());
   return (await cluster.ended) || signal.aborted ? undefined : EXIT_FAILURE;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Module of the worker thread that serves a node's health probes. */
+/** The entry point of the worker thread that serves a node's health probes. */
 import { runHealthThread } from '@aeron/driver/internal-health';
 import { memberSubject } from '../launcher/node-health.ts';
 

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Node module hooks that report what the thread of a watched service imports. They change nothing. */
+/**
+ * Node.js module hooks for watch mode. They report the files that a service thread imports, and don't alter the
+ * imports.
+ */
 import type { LoadHook, ResolveHook } from 'node:module';
 import { watchSink } from '@oxc-node/core/watch-report';
 

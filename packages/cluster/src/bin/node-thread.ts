@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Module of the worker thread in which `serve` runs driver, archive and consensus module. */
+/**
+ * The entry point of the worker thread in which `serve` runs the media driver, the archive and the consensus module.
+ */
 import {
   ComponentLogger,
   nodeThreadContext,
@@ -21,7 +23,7 @@ async function runNodeThread({
   callOwner,
 }: ServerThread<NodeThreadData, never>): Promise<StartedServer> {
   const parts = ['driver', 'archive', 'module'] as const;
-  // Log directly from this thread, so that a hang of the service on the parent thread can still be reported.
+  // Log directly from this thread, so that logging still works if the service blocks the parent thread.
   log.fallback = new ComponentLogger('node', quietLogger());
   const target = data.logOptions === undefined ? log.logger : standardLogger(data.logOptions);
   const node = await launchNode({

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Module of the worker thread in which aeron-cluster runs a service. */
+/** The entry point of the worker thread in which aeron-cluster runs a service. */
 import { nodeThreadContext, preferArenas, serveServerThread } from '@aeron/core/internal';
 import { importOwnPackages, reportImports } from '../launcher/service-imports.ts';
 import { openInspector } from '../launcher/service-inspector.ts';

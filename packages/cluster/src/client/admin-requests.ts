@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The requests that a client sends to the leader itself, and not to a service: take a snapshot, and list or change the
- * membership.
+ * The requests that the leader's consensus module handles, rather than a service: take a snapshot, and list or change
+ * the membership.
  */
 import { AeronError, type Clock, type Duration, NS_PER_MS, toMilliseconds, withFields } from '@aeron/core/internal';
 import type { MemberReport, MemberRequest } from '../protocol/member-request.ts';
 import type { AeronCluster } from './aeron-cluster.ts';
 import type { ClusterAdminResponse } from './egress-stream.ts';
 
-/** The default timeout is long: a membership change takes one or two elections, and may wait for another change. */
+/**
+ * The default timeout of a membership request. It is long, because a change takes one or two elections, and may have to
+ * wait for another change.
+ */
 const MEMBERS_TIMEOUT_MS = 30_000;
 const RETRY_INTERVAL_NS = 100_000_000;
 
@@ -76,7 +79,7 @@ export class AdminRequests {
     await this.members({ action: 'remove', target: String(memberId), address: '' }, { signal, timeoutMs: remainingMs });
   }
 
-  /** Retries the request, also with the next leader, until it succeeds or is rejected. */
+  /** Sends a membership request, and retries it, even across leader changes, until it succeeds or is rejected. */
   async members(
     request: MemberRequest,
     { signal, timeoutMs = MEMBERS_TIMEOUT_MS }: WaitOptions,
@@ -84,7 +87,7 @@ export class AdminRequests {
     const { clock, session } = this.#dependencies;
     let retryAtNs = Number.NEGATIVE_INFINITY;
     let isSent = false;
-    let reason = 'no response from a leader; a Java leader never responds to this request';
+    let reason = 'no response from a leader; Java Aeron members do not support this request';
     const step = (correlationId: number, response: ClusterAdminResponse | undefined) => {
       if (response !== undefined && (response.code !== 'OK' || response.payload.length > 0)) {
         return response;

@@ -131,7 +131,7 @@ export function requireReplayable(rise: VersionRise, reader: SnapshotReader, log
         withFields`the log requires a newer version of the service: ${details}. Start this member with version ${writerVersion} again.`,
         isBaseline
           ? 'That version does not declare in minReaderVersion that the deployed version can replace it.'
-          : 'If you still want to roll back, first disable the feature flag in that version and take a snapshot.',
+          : 'If you still want to roll back, first disable the feature flag in that version and take two snapshots.',
         `If you have verified that the deployed service version produces the same results as the newer one, set aeron.cluster.accept.snapshot.version=${writerVersion} instead`,
       ]),
     );

@@ -192,6 +192,9 @@ export class LogEntries {
     this.#advance(header, event);
     if (action === ClusterAction.SNAPSHOT) {
       this.snapshotRequest = { flags };
+      if (flags === 0) {
+        this.#dependencies.rollbackGuard.onSnapshotRequest();
+      }
     }
   }
 

@@ -23,6 +23,7 @@ import type { ClusteredService } from './clustered-service.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ServiceFailures } from './service-failures.ts';
 import type { ServiceIoObserver } from './service-io-observer.ts';
+import type { LoadedSnapshot } from './service-snapshots.ts';
 
 interface GuardDependencies {
   readonly service: ClusteredService;
@@ -41,37 +42,60 @@ export class RollbackGuard {
   #version = 0;
   /** The lowest `minReaderVersion` since the start. The module appends its marker when all members are upgraded. */
   #baseline = 0;
-  /** The version of the current leader. It is unknown after a snapshot is loaded, until the next term. */
-  #leaderVersion = Number.POSITIVE_INFINITY;
+  /** The service version of the leader that appended the current log entry. */
+  #leaderVersion: number;
   /** The last value of `service.minReaderVersion`, cached so that it is parsed only when it changes. */
   #declared: unknown;
   #hasFailed = false;
   #isInEntry = false;
   /**
-   * A rise of `minReaderVersion` whose marker has not been applied yet. Followers track it too, because they may become
-   * leader.
+   * The rises of `minReaderVersion` whose markers have not been applied yet, in ascending order. Followers track them
+   * too, because they may become leader.
    */
-  #pending: VersionRise | undefined;
-  /** The term in which this service requested the marker. The module drops the request when that term ends. */
+  #pending: readonly VersionRise[] = [];
+  /** The log position of the last rise that this service noticed, or of the snapshot that it loaded. */
+  #noticedPosition = 0;
+  /** The term in which this service requested the markers. The module drops the requests when that term ends. */
   #requestedTermId: number | undefined;
+  /** The term of the last snapshot since the last rise. */
+  #snapshotTermId: number | undefined;
   #snapshot: { readonly appVersion: number; readonly logPosition: number } | undefined;
 
   constructor(dependencies: GuardDependencies) {
     this.#dependencies = dependencies;
+    this.#leaderVersion = dependencies.config.appVersion;
   }
 
   /** @throws AeronError CLUSTER_APP_VERSION if the snapshot has a pending marker that excludes this version. */
-  onSnapshotLoad(appVersion: number, pending: VersionRise | undefined): void {
+  onSnapshotLoad({ appVersion, leaderVersion, pendingRises }: LoadedSnapshot): void {
     const { config, logger, state } = this.#dependencies;
-    if (pending !== undefined) {
-      requireReplayable(pending, config, logger);
+    for (const rise of pendingRises) {
+      requireReplayable(rise, config, logger);
     }
     this.#snapshot = { appVersion, logPosition: state.logPosition };
-    this.#pending = pending;
+    this.#noticedPosition = state.logPosition;
+    this.#leaderVersion = leaderVersion;
+    this.#pending = pendingRises;
+  }
+
+  /**
+   * Drops the rises that the leader does not track, because its build declares nothing or it never replayed them. A
+   * leader requests its markers before it acknowledges a snapshot, so they precede the next snapshot of the same term.
+   */
+  onSnapshotRequest(): void {
+    const { leadershipTermId } = this.#dependencies.state;
+    if (this.#snapshotTermId === leadershipTermId && !this.#isLeader) {
+      this.#pending = [];
+    }
+    this.#snapshotTermId = leadershipTermId;
   }
 
   snapshotEntries(): SnapshotEntry[] {
-    return this.#pending === undefined ? [] : [['MinReaderMarker', this.#marker(this.#pending)]];
+    const markers = this.#pending.map((rise): SnapshotEntry => ['MinReaderMarker', this.#marker(rise)]);
+    const appVersion = this.#leaderVersion;
+    return appVersion === this.#dependencies.config.appVersion
+      ? markers
+      : [...markers, ['LeaderVersion', { appVersion }]];
   }
 
   /**
@@ -106,13 +130,17 @@ export class RollbackGuard {
     const minReaderVersion = this.#currentVersion();
     // A pending marker also covers this entry, because the marker comes after this entry in the log. A Java module
     // can't append a marker.
-    if (minReaderVersion > Math.max(this.#version, this.#pending?.minReaderVersion ?? 0) && link.hasExtendedProtocol) {
-      const { logPosition } = this.#pending ?? state;
-      this.#pending = { appVersion: config.appVersion, minReaderVersion, logPosition };
+    const pendingVersion = this.#pending.at(-1)?.minReaderVersion ?? 0;
+    if (minReaderVersion > Math.max(this.#version, pendingVersion) && link.hasExtendedProtocol) {
+      const { logPosition } = state;
+      this.#pending = [...this.#pending, { appVersion: config.appVersion, minReaderVersion, logPosition }];
+      this.#noticedPosition = logPosition;
       this.#requestedTermId = undefined;
+      this.#snapshotTermId = undefined;
     }
-    if (this.#pending !== undefined && !config.acceptsChangedCode) {
-      requireCapableLeader(this.#leaderVersion, this.#pending, config);
+    const highestRise = this.#pending.at(-1);
+    if (highestRise !== undefined && !config.acceptsChangedCode) {
+      requireCapableLeader(this.#leaderVersion, highestRise, config);
     }
     if (minReaderVersion < this.#baseline) {
       this.#reportBaseline(minReaderVersion);
@@ -135,14 +163,12 @@ export class RollbackGuard {
     if (marker.serviceId !== config.serviceId) {
       return;
     }
-    if (this.#pending === undefined) {
-      // A rise before the loaded snapshot was not replayed, so this service could not have noticed it.
-      const wasReplayed = marker.logPosition > (this.#snapshot?.logPosition ?? 0);
-      if (wasReplayed && link.hasExtendedProtocol && !config.acceptsChangedCode) {
+    if (this.#pending.length === 0) {
+      if (marker.logPosition > this.#noticedPosition && link.hasExtendedProtocol && !config.acceptsChangedCode) {
         requireSameBuild(marker, config);
       }
-    } else if (marker.minReaderVersion >= this.#pending.minReaderVersion) {
-      this.#pending = undefined;
+    } else {
+      this.#pending = this.#pending.filter((rise) => rise.minReaderVersion > marker.minReaderVersion);
       this.#updateHold();
       sessions.poll(clock.nanoTime()); // sends the responses now, because the next entry may block them again
     }
@@ -150,9 +176,11 @@ export class RollbackGuard {
 
   poll(): void {
     const { link, state } = this.#dependencies;
-    if (this.#pending !== undefined && this.#isLeader && this.#requestedTermId !== state.leadershipTermId) {
+    if (this.#pending.length > 0 && this.#isLeader && this.#requestedTermId !== state.leadershipTermId) {
       this.#requestedTermId = state.leadershipTermId;
-      link.post(new MinReaderMarkerFlyweight(), this.#marker(this.#pending));
+      for (const rise of this.#pending) {
+        link.post(new MinReaderMarkerFlyweight(), this.#marker(rise));
+      }
     }
     this.#updateHold();
   }
@@ -176,7 +204,7 @@ export class RollbackGuard {
   }
 
   #updateHold(): void {
-    this.#dependencies.link.hold.isBlocked = this.#isLeader && (this.#isInEntry || this.#pending !== undefined);
+    this.#dependencies.link.hold.isBlocked = this.#isLeader && (this.#isInEntry || this.#pending.length > 0);
   }
 
   /**

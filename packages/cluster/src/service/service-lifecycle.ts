@@ -155,7 +155,7 @@ export class ServiceLifecycle {
     const { state, sessions, config, rollbackGuard } = this.#dependencies;
     const snapshot = yield* loadSnapshot(archive, { ...config, recordingId }, this.#dependencies.logger);
     try {
-      rollbackGuard.onSnapshotLoad(snapshot.appVersion, snapshot.pendingRise);
+      rollbackGuard.onSnapshotLoad(snapshot);
       for (const session of snapshot.sessions) {
         sessions.add(session);
       }

@@ -208,7 +208,7 @@ export class ServiceSnapshots {
     }
   }
 
-  /** Returns the head of the snapshot: its label, the client sessions, the file list and a pending marker. */
+  /** Returns the head of the snapshot: its label, the client sessions, the file list and the rollback state. */
   #snapshotHead(): Omit<NewSnapshot, 'bodyLengths' | 'writeBody'> {
     const { config, files, rollbackGuard, service, sessions, state } = this.#dependencies;
     const entries = sessions.infos().map((info): SnapshotEntry => ['ClientSession', info]);
@@ -386,8 +386,10 @@ const timeUnitName = enumNames(ClusterTimeUnit);
 export interface LoadedSnapshot {
   readonly sessions: readonly ClientSessionInfo[];
   readonly files: readonly ListedFile[];
-  /** A rise of `minReaderVersion` whose marker was not in the log before the snapshot. */
-  readonly pendingRise: VersionRise | undefined;
+  /** The rises of `minReaderVersion` whose markers were not in the log before the snapshot. */
+  readonly pendingRises: readonly VersionRise[];
+  /** The service version of the leader of the snapshot's term. */
+  readonly leaderVersion: number;
   readonly timeUnit: ClusterTimeUnitName;
   readonly appVersion: number;
   /** The messages of the service. Read them before the snapshot is closed. */
@@ -408,11 +410,13 @@ export function* loadSnapshot(
   logger: ComponentLogger,
 ): Task<LoadedSnapshot> {
   const sessions: ClientSessionInfo[] = [];
-  let pendingRise: VersionRise | undefined;
+  const pendingRises: VersionRise[] = [];
+  let leaderVersion: number | undefined;
   const router = new SbeRouter(CLUSTER_SCHEMA, {
     ClientSession: (session) => void sessions.push(session.toObject()),
-    MinReaderMarker: (marker) => {
-      pendingRise = marker.toObject();
+    MinReaderMarker: (marker) => void pendingRises.push(marker.toObject()),
+    LeaderVersion: ({ appVersion }) => {
+      leaderVersion = appVersion;
     },
   });
   const { label, files, range, replay } = yield* openSnapshot(
@@ -429,7 +433,8 @@ export function* loadSnapshot(
   return {
     sessions,
     files,
-    pendingRise,
+    pendingRises,
+    leaderVersion: leaderVersion ?? label.appVersion,
     timeUnit: timeUnitName(label.timeUnit) ?? 'MILLIS',
     appVersion: label.appVersion,
     messages: {

@@ -211,3 +211,13 @@ export const minReaderMarker = message(
     doc: "A log entry that records a service's minReaderVersion. The leader's service requests it with the same message, and a snapshot contains it while it is pending.",
   },
 );
+
+export const leaderVersion = message(
+  cluster,
+  1181,
+  'LeaderVersion',
+  { appVersion: i32.at(0).about("Service version of the leader of the snapshot's term.") },
+  {
+    doc: "An entry of a service's snapshot. It is omitted if the leader has the same version as the snapshot's writer.",
+  },
+);

@@ -361,9 +361,11 @@ export class MemberChanges {
       const isCurrent = isReachable || (role === 'LEADER' && lastContactAgeMs <= view.settledMs + maxContactAgeMs);
       const position = isSelf || isLeader ? commitPosition : this.#progresses.get(id).logPosition;
       const isInSync = isLeader || inSyncFollowerIds.includes(id);
+      // A former leader's reports are stale, and it can't tell whether its rollback marker was committed.
+      const reportedBuild = role === 'LEADER' ? this.#builds.get(id) : undefined;
       return {
         id,
-        ...(isSelf ? this.#ownBuild() : (this.#builds.get(id) ?? UNKNOWN_BUILD)),
+        ...(isSelf ? this.#ownBuild() : (reportedBuild ?? UNKNOWN_BUILD)),
         isLeader,
         isReachable,
         isInSync,

@@ -35,6 +35,7 @@ import { HeartbeatRequestFlyweight } from './heartbeat-request.ts';
 import { HeartbeatResponseFlyweight } from './heartbeat-response.ts';
 import { JoinClusterFlyweight } from './join-cluster.ts';
 import { JoinLogFlyweight } from './join-log.ts';
+import { LeaderVersionFlyweight } from './leader-version.ts';
 import { LeadershipTransferFlyweight } from './leadership-transfer.ts';
 import { LogStateQueryFlyweight } from './log-state-query.ts';
 import { LogStateReportFlyweight } from './log-state-report.ts';
@@ -209,6 +210,7 @@ export const CLUSTER_SCHEMA = {
     RewriteRequest: { templateId: 1178, sinceVersion: 0, Flyweight: RewriteRequestFlyweight },
     RewriteRejection: { templateId: 1179, sinceVersion: 0, Flyweight: RewriteRejectionFlyweight },
     MinReaderMarker: { templateId: 1180, sinceVersion: 0, Flyweight: MinReaderMarkerFlyweight },
+    LeaderVersion: { templateId: 1181, sinceVersion: 0, Flyweight: LeaderVersionFlyweight },
     BackupOrigin: { templateId: 1257, sinceVersion: 0, Flyweight: BackupOriginFlyweight },
     BackupSummary: { templateId: 1259, sinceVersion: 0, Flyweight: BackupSummaryFlyweight },
   },

@@ -45,6 +45,7 @@ export * from './heartbeat-request.ts';
 export * from './heartbeat-response.ts';
 export * from './join-cluster.ts';
 export * from './join-log.ts';
+export * from './leader-version.ts';
 export * from './leadership-transfer.ts';
 export * from './log-state-query.ts';
 export * from './log-state-report.ts';
