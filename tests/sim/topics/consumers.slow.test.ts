@@ -78,7 +78,7 @@ describe('an exclusive consumer', () => {
       expect(await texts(orders.consume('books'), 2)).toEqual(['o0', 'o1']);
       expect(await texts(refunds.consume('books'), 1)).toEqual(['r0']);
       expect(await texts(orders.consume('books'), 1)).toEqual(['o1']);
-      await expect(orders.work('books', () => undefined)).rejects.toThrow(/was made by consume/);
+      await expect(orders.work('books', () => undefined)).rejects.toThrow(/was created by consume/);
       const { checkpoint } = (await orders.last()) as { checkpoint: string };
       expect(() => orders.consume('books', { from: checkpoint as never })).toThrow(/pass the option checkpoint/);
       await expect(texts(refunds.consume('books', { checkpoint: () => checkpoint }))).rejects.toMatchObject({
