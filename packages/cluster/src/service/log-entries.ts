@@ -347,7 +347,7 @@ class VersionMonitor {
       this.#isNewlyReported = false;
       this.#readyAtNs = nowNs + VOTE_DURATION_NS;
       const text =
-        'it is waiting for the other members to compare its results with theirs, because they run another service version';
+        'it has applied entries of another service version, and is waiting for the members to compare their results';
       readiness.report(READINESS_SUBJECT, 'SERVICE_VERSION_MISMATCH', text, true);
     } else if (nowNs >= this.#readyAtNs) {
       this.#readyAtNs = Number.POSITIVE_INFINITY;

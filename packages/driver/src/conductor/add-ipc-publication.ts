@@ -68,8 +68,7 @@ function newPublication(
   const stream = { registrationId, sessionId, streamId, channel };
   return withCleanupOnError((track) => {
     track({ close: () => nativeProxy.free({ logKind: 'publication', registrationId }, log) });
-    // The client is added first, because adding the client may fail, and nothing would remove a publication that has no
-    // client.
+    // Add the client first. Adding the client may fail, and a publication without a client would never be removed.
     clients.getOrAdd(clientId);
     initialiseLog(log.metadata, ipcLogParameters({ ...stream, isExclusive, params, start }, config.filePageSize));
     putIdentity(log.metadata, `local:${clientId}`);
@@ -85,8 +84,8 @@ function newPublication(
 }
 
 /**
- * If this is a response publication, binds the requester's response subscription to the publication's session. The
- * subscription is found through the request publication, and then gets only the images of this session.
+ * If this is a response publication, binds the requester's response subscription to this publication's session, so that
+ * the subscription gets no other session's images. The request publication holds the subscription's id.
  */
 function bindResponseSubscription(
   { params: { responseCorrelationId }, sessionId }: IpcPublication,

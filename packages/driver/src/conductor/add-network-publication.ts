@@ -120,7 +120,7 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
  * Resolves the host names of a channel. If a peer requested the publication, the lookup counts against that peer's
  * quota.
  *
- * @throws ControlProtocolError while too many publications of that peer are waiting for a name lookup.
+ * @throws ControlProtocolError if too many publications of that peer are already waiting for a name lookup.
  */
 function* resolveChannel(channel: string, { nativeProxy, budgets }: ConductorDependencies): Steps<UdpChannel> {
   const owner = OWNER_PATTERN.exec(channel)?.[1];
@@ -133,8 +133,8 @@ function* resolveChannel(channel: string, { nativeProxy, budgets }: ConductorDep
 }
 
 /**
- * Finds a publication that the client can share. @throws AeronError if the channel conflicts with that publication's
- * endpoint.
+ * Finds a publication that the client can share.
+ * @throws AeronError if the channel's parameters conflict with those of an existing send endpoint.
  */
 function findShared(
   { streamId, isExclusive }: AddPublicationRequest,
@@ -192,7 +192,7 @@ function respond(
 export interface NetworkPublicationSpec extends Omit<PublicationFields, 'counters'> {
   readonly clientId: number;
   readonly canonicalChannel: string;
-  /** The `fc` parameter. */
+  /** The flow control strategy: the value of the channel's `fc` parameter. */
   readonly flowControl: string | undefined;
   readonly endpoint: SendEndpointRecord;
 }
@@ -230,7 +230,7 @@ function createNetworkPublication(
   });
 }
 
-/** Allocates the publication's counters. The order is the same as in Java Aeron, because users see the counter ids. */
+/** Allocates the publication's counters in the same order as Java Aeron, because users can see the counter ids. */
 function allocateCounters(
   spec: NetworkPublicationSpec,
   { counters, config }: ConductorDependencies,

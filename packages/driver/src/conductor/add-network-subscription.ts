@@ -55,7 +55,7 @@ export function* addNetworkSubscription(request: AddSubscriptionRequest, depende
     const link = new SubscriptionLink(fields, events);
     subscriptionLinks.add(link);
     addToReceiver(link, endpoint, dependencies);
-    // The client must be notified of the subscription before the subscription's images.
+    // Notify the client that the subscription is ready before notifying it of any images.
     clientProxy.send('ON_SUBSCRIPTION_READY', {
       correlationId: registrationId,
       channelStatusCounterId: endpoint.status.counterId,

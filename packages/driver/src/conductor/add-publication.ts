@@ -42,7 +42,7 @@ function findByTag(publications: StreamList<Publication>, entityTag: bigint): Pu
   return publications.find((publication) => publication.params.entityTag === entityTag);
 }
 
-/** Whether clients can share the publication, if their channels match. */
+/** Whether a new request may reuse this existing publication. The caller must also compare the channels. */
 export function isShareable(publication: Publication, streamId: number, params: PublicationParams): boolean {
   return (
     !publication.isExclusive &&
@@ -109,7 +109,7 @@ export function linkPublication(
 /**
  * Reserves the log's initial memory. The caller must close the reservation.
  *
- * @param resendLength the bytes that the sender always keeps for retransmits.
+ * @param resendLength how many bytes of sent data the sender always retains for retransmits.
  * @throws AeronError LIMIT_REACHED, STORAGE_SPACE.
  */
 export function reserveLogMemory(

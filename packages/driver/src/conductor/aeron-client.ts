@@ -22,12 +22,15 @@ import type { BaseDependencies } from './base-dependencies.ts';
 /** @source aeron-driver/AeronClient */
 export class AeronClient implements ManagedResource {
   readonly clientId: number;
-  /** Whether the client signals wait queues for its commands, messages and progress. Java and C clients do not. */
+  /**
+   * Whether the client sends wake-up signals when it writes commands or messages, or advances its position. Java and C
+   * clients do not.
+   */
   readonly isSignalling: boolean;
-  /** A watch that makes the conductor poll, for a client that sends no wake-up signals. Undefined for other clients. */
+  /** Keeps the conductor polling if this client sends no wake-up signals. Undefined if it does send them. */
   readonly #pollingWatch: Watch | undefined;
   readonly #livenessTimeoutNs: number;
-  /** Epoch ms, written by the client. */
+  /** The heartbeat counter, into which the client writes the Unix time in milliseconds. */
   readonly #heartbeat: AtomicCounter;
   readonly #dependencies: BaseDependencies;
   /** The value of the heartbeat at the last check. */
@@ -56,7 +59,7 @@ export class AeronClient implements ManagedResource {
     return printable(clientNameInLabel(this.#dependencies.counters.getCounterLabel(this.#heartbeat.id)));
   }
 
-  /** Whether the client's resources must be released. */
+  /** Whether the client has timed out, closed or exited, so that its resources must be released. */
   get hasTimedOut(): boolean {
     return this.#hasTimedOut;
   }
@@ -69,7 +72,7 @@ export class AeronClient implements ManagedResource {
     this.#heartbeat.set(nowMs);
   }
 
-  /** Marks the client as closed. The next timer tick removes the client, without counting a timeout. */
+  /** Marks the client as closed. The next timer tick removes it, without incrementing `CLIENT_TIMEOUTS`. */
   onClosedByCommand(): void {
     this.#isClosedByCommand = true;
     this.#heartbeat.set(0);

@@ -48,7 +48,7 @@ export class AgentEvents {
     return this.#tasks.length === 0 ? workCount : workCount + this.#stepTasks();
   }
 
-  /** Reports the last errors of the agents, and abandons all tasks. */
+  /** Reports any errors that are still queued from the sender and the receiver, and abandons all tasks. */
   close(): void {
     for (const inbox of this.#inboxes) {
       while (inbox.drain(this.#onLastEvent, EVENT_LIMIT) > 0);
@@ -165,11 +165,11 @@ export class AgentEvents {
   }
 
   /**
-   * Handles a SETUP frame for a response subscription. The first SETUP binds the subscription to its session. A
-   * repeated SETUP for that session means that the image does not exist yet.
+   * Handles a SETUP frame for a response subscription. The first SETUP binds the subscription to the sender's session.
+   * A repeated SETUP for that session means that the image does not exist yet.
    *
-   * A SETUP for a different session comes from a restarted responder. Such a SETUP is accepted only once the previous
-   * responder is gone, so that a live responder can't be displaced.
+   * A SETUP for a different session comes from a restarted responder. It is accepted only once the previous responder
+   * is gone, so that no one can take over the subscription from a live responder.
    */
   #onResponseSetup({ responseCorrelationId, responseSessionId }: Event<'response-setup'>): void {
     const { subscriptionLinks, receiver } = this.#dependencies;
@@ -221,8 +221,9 @@ export class AgentEvents {
 }
 
 /**
- * Resolves the host name of a path, and passes the result to the receiver. A name that can't be resolved is not an
- * error here, because a cluster also announces names that are known only inside its own network.
+ * Resolves the host name of an address to which the receiver keeps a NAT path open, and sends the receiver the result.
+ * An unresolvable name is not an error here, because a cluster also announces names that are known only inside its own
+ * network.
  */
 function* resolvePath(
   { target, isRepeated }: Event<'resolve-path'>,
@@ -232,7 +233,7 @@ function* resolvePath(
   receiver.send({ kind: 'path-resolved', target, address });
 }
 
-// The sender's or receiver's request to re-resolve the host name of an inactive address.
+// A request from the sender or receiver to resolve a host name again, because its address shows no activity.
 //
 // @source aeron-driver/DriverConductor (ReResolveEndpointAddress, ReResolveControlAddress)
 
@@ -246,7 +247,7 @@ function* reResolve(request: ReResolutionRequest, dependencies: ConductorDepende
   if (address === undefined) {
     throw new AeronError(
       'NAME_UNRESOLVED',
-      `could not re-resolve the host name, so its last address stays in use: ${parameter}=${text}`,
+      `could not re-resolve the host name, so the previous address remains in use: ${parameter}=${text}`,
     );
   }
   if (oldAddress !== undefined && isSameSocketAddress(oldAddress, address)) {

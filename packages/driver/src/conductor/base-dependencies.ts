@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's basic dependencies: the driver's resources, the other agents, and the timer. These dependencies do
- * not refer to any client, stream or endpoint. The records of clients, streams and endpoints take this object, so that
- * a record does not depend on the list that holds it. Conductor only.
+ * The conductor's basic dependencies: the driver's resources, the other agents, and the timer. They include no lists of
+ * clients, streams or endpoints. The objects in those lists receive only these dependencies, so that an object never
+ * depends on the list that contains it. Conductor only.
  */
 
 import type { SystemCounterName } from '@aeron/codecs/internal';
@@ -70,7 +70,7 @@ export class BaseDependencies {
   nextTickNs = 0;
   /** Whether `tickWithin` has scheduled the next tick earlier than usual. */
   isTickEarly = false;
-  /** When a timer tick last found an in-process client inactive beyond its liveness timeout. */
+  /** When a timer tick last saw that a client in the driver's process had exceeded its liveness timeout. */
   clientPausedAtNs = Number.NEGATIVE_INFINITY;
 
   constructor(resources: DriverResources, queues: DriverQueues, work: JobWork) {
@@ -116,14 +116,14 @@ export class BaseDependencies {
   }
 
   /**
-   * Whether a client in the driver's process was paused recently. If so, the conductor must not unblock any log or the
-   * command ring, because that client may still finish its write.
+   * Whether a client in the driver's process recently exceeded its liveness timeout. Such a client is only paused and
+   * may still finish a write, so the conductor must not unblock any log or the command ring buffer.
    */
   isClientPaused(nowNs: number): boolean {
     return nowNs - this.clientPausedAtNs < this.config.clientLivenessTimeoutNs;
   }
 
-  /** Limits the time until the next timer tick, for a timeout that is shorter than the timer interval. */
+  /** Schedules the next timer tick within `durationNs`. Use it for timeouts shorter than the timer interval. */
   tickWithin(durationNs: number): void {
     this.isTickEarly ||= durationNs < this.config.timerIntervalNs;
     this.nextTickNs = Math.min(this.nextTickNs, this.clock.nanoTime() + Math.max(durationNs, MIN_TICK_INTERVAL_NS));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Broadcasts events to the clients. It never waits: a client that reads too slowly loses events, and detects the loss.
- * Conductor only, because there must be one transmitter.
+ * Broadcasts events to the clients. Sending never blocks: a client that reads too slowly loses events, and detects the
+ * loss. Conductor only, because the broadcast buffer allows only one writer.
  */
 import {
   AddressType,
@@ -16,7 +16,7 @@ import { AtomicBuffer, type BroadcastTransmitter, NO_WAIT_QUEUE, type WaitQueue 
 import type { DriverEvents } from '../status/driver-events.ts';
 import { logClientMessage } from '../status/driver-events.ts';
 
-/** The length at which strings are truncated. This length is enough for a message with two URIs of 4095 characters. */
+/** Error messages are truncated to this length, which is enough for two URIs of 4095 characters. */
 const TEXT_MAX_LENGTH = 12 * 1024;
 const EVENT_MAX_LENGTH = TEXT_MAX_LENGTH + 1024;
 

@@ -25,7 +25,7 @@ export interface CommandTarget {
   readonly destinationId: number | undefined;
 }
 
-/** The names of the resources that a command touches. */
+/** The resources that a command changes or uses, as string keys. */
 export interface Footprint {
   /** The client, registrations and endpoints that the command adds or closes. */
   readonly changes: readonly string[];
@@ -81,15 +81,15 @@ export function mustKeepOrder(a: Footprint, b: Footprint): boolean {
  * Whether two commands may refer to the same destination. A destination can be added by its host name and removed by
  * its IP address, or the reverse.
  *
- * Two different names count as two hosts, even if the UDP port is the same. Cluster members often use the same port,
- * and the lookup of a dead member's name must not delay the commands for the other members.
+ * Two different host names are assumed to be different hosts, even if the UDP port is the same. Cluster members often
+ * use the same port, and the lookup of a dead member's name must not delay the commands for the other members.
  */
 function mayOverlap(a: Destination, b: Destination): boolean {
   const mayBeAlias = a.isNamed !== b.isNamed && a.isRemoval !== b.isRemoval && portOf(a.address) === portOf(b.address);
   return a.endpointId === b.endpointId && (a.address === b.address || mayBeAlias);
 }
 
-/** Computes the resources that a command touches. `earlier` has the deferred commands' footprints, oldest first. */
+/** Computes a command's footprint. `earlier` holds the footprints of the deferred commands, oldest first. */
 export function footprintOf(target: CommandTarget, earlier: readonly Footprint[], registries: Registries): Footprint {
   switch (target.name) {
     case 'ADD_PUBLICATION':
@@ -121,8 +121,7 @@ export function footprintOf(target: CommandTarget, earlier: readonly Footprint[]
 export function outlivesClient({ name, clientId, resourceId }: CommandTarget, registries: Registries): boolean {
   const { publicationLinks, subscriptionLinks } = registries;
   const endpoint = endpointOf(resourceId, registries);
-  // The removal of a publication must always run, because the removal can also revoke the publication, which
-  // subscribers would notice.
+  // REMOVE_PUBLICATION must always run, because it can also revoke the publication, which subscribers would notice.
   if (name === 'REMOVE_PUBLICATION' || endpoint === undefined) {
     return publicationLinks.items.some((link) => link.registrationId === resourceId);
   }
@@ -167,8 +166,8 @@ function removeFootprint(
 }
 
 /**
- * The footprint of adding or removing a destination. The command counts only as using its publication or subscription,
- * not as changing that resource. So one name that can't be resolved does not delay the commands for other destinations.
+ * The footprint of adding or removing a destination. The publication or subscription is listed in `uses`, not in
+ * `changes`, so that one unresolvable host name does not delay the commands for other destinations.
  */
 function destinationFootprint(target: CommandTarget, side: Side, registries: Registries): Footprint {
   const { name, clientId, correlationId, channel, resourceId, destinationId } = target;
@@ -188,8 +187,8 @@ function destinationFootprint(target: CommandTarget, side: Side, registries: Reg
 }
 
 /**
- * Finds the endpoint for a registration id. A shared publication has two kinds of id: clients use the publication's
- * original id to change destinations, and the id of their own link to remove the publication.
+ * Finds the endpoint for a registration id. A shared publication has two kinds of id. Clients change destinations by
+ * the publication's original id, but remove the publication by the id of their own `PublicationLink`.
  */
 function endpointOf(id: number | undefined, registries: Registries): EndpointRecord | undefined {
   const { networkPublications, publicationLinks, subscriptionLinks } = registries;

@@ -46,14 +46,14 @@ const LOOKUP_DEFER_AFTER_NS = 100 * NS_PER_MS;
 /** If a command waits longer than this for a name lookup, the wait is reported in the error log. */
 const SLOW_LOOKUP_NS = 2000 * NS_PER_MS;
 /**
- * The maximum number of deferred commands. At this limit, further commands stay in the ring buffer. Peers can cause at
- * most half of this number: see `PENDING_LOOKUPS`.
+ * The maximum number of deferred commands. At this limit, further commands stay in the ring buffer. Requests from
+ * remote peers can use at most half of this limit: see `PENDING_LOOKUPS`.
  */
 const MAX_DEFERRED_COUNT = 4096;
 /**
- * A duty cycle normally runs one command, so as not to delay data. If duty cycles are this far apart, as under CPU
- * throttling, each cycle runs several commands. Otherwise adding the hundred counters of a cluster member would take
- * many seconds.
+ * A duty cycle normally runs one command, so as not to delay data. If duty cycles are at least this far apart, as under
+ * CPU throttling, each cycle runs several commands. Otherwise a cluster member, which adds about a hundred counters,
+ * would take many seconds to start.
  */
 const SLOW_CYCLE_NS = 100 * NS_PER_MS;
 const COMMANDS_PER_SLOW_CYCLE = 4;
@@ -78,7 +78,7 @@ export class CommandRunner {
   #current: Command | undefined;
   /** The commands that wait for a name lookup, or for an earlier deferred command. Oldest first. */
   readonly #deferredCommands = new Set<DeferredCommand>();
-  /** The end of the last duty cycle, if that cycle started or completed a command. */
+  /** When the last duty cycle ended; undefined if that cycle neither started nor completed a command. */
   #lastWorkNs: number | undefined;
 
   constructor(dependencies: ConductorDependencies, handlers = commandHandlers()) {
@@ -91,7 +91,7 @@ export class CommandRunner {
     return this.#current !== undefined;
   }
 
-  /** Whether commands wait for a name server. */
+  /** Whether any command is deferred because of a slow name lookup. */
   get hasDeferred(): boolean {
     return this.#deferredCommands.size > 0;
   }
@@ -158,7 +158,7 @@ export class CommandRunner {
       return;
     }
     const steps = this.#runLater(handler, copyCommand(buffer, offset, length), length);
-    // Start the deferred command's name lookup now, so that queued lookups run concurrently.
+    // Start the deferred command's name lookup now, so that the lookups of all deferred commands run concurrently.
     if (startsWithLookup(target)) {
       assert(steps.next().value === AWAITS_LOOKUP, 'a command must resolve its host names before it changes anything');
     }
@@ -258,7 +258,7 @@ export class CommandRunner {
     if (!command.isReported && this.#ageNs(command) > SLOW_LOOKUP_NS) {
       command.isReported = true;
       const problem =
-        'the name server is slow, so a command is waiting for name resolution while other commands continue';
+        'slow DNS lookup: a command is still waiting for its host name to resolve, and other commands continue meanwhile';
       this.#dependencies.onError(
         new AeronError('NAME_SERVER_SLOW', withFields`${problem}: channel=${command.channel}`),
       );

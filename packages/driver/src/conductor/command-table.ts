@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One row per client command: its message and the function that executes it. The prefix of the channel decides between
- * IPC, spies and the network.
+ * Maps each client command to its message flyweight and the function that executes it. The channel's prefix selects the
+ * IPC, spy or network variant of a command.
  */
 import {
   type CommandName,
@@ -52,12 +52,12 @@ import {
   removeSubscription,
 } from './stream-commands.ts';
 
-/** A client command. */
+/** The handler of one type of client command. */
 export interface CommandHandler {
   readonly flyweight: Flyweight;
   /**
-   * Executes or starts the command. Before the call, the flyweight has been wrapped around a valid message. The
-   * message's bytes are reused after the call.
+   * Executes or starts the command. The flyweight already wraps a validated message. The message's bytes are
+   * overwritten after the call.
    *
    * @param length the length of the message.
    * @returns the remaining work if the command has to wait for other agents.
@@ -191,7 +191,10 @@ function terminateDriver({ token }: TerminateDriverFlyweight, { config, resource
   }
 }
 
-/** The counter is freed when the client removes it or is gone. @source aeron-driver/DriverConductor (onAddCounter) */
+/**
+ * Adds a counter, which lives until its client removes it or is gone.
+ * @source aeron-driver/DriverConductor (onAddCounter)
+ */
 function addCounter(
   { clientId, correlationId, typeId, key, label }: CounterMessageFlyweight,
   { clients, clientProxy, counters, counterLinks }: ConductorDependencies,

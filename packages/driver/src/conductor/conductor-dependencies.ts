@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Everything that the components of the conductor share: the driver's resources, the other agents, and the records of
- * the current clients, streams and endpoints. There is one instance. Each component receives the whole object, and
- * reads a field only when it needs that field, so constructors merely store the object. Conductor only.
+ * the current clients, streams and endpoints. There is one instance. The components' constructors only store this
+ * object, and read its fields later, when they need them. Conductor only.
  */
 import { type JobWork, ManagedResources } from '@aeron/core/internal';
 import type { DriverQueues } from '../shared/driver-queues.ts';

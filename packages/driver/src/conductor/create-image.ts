@@ -50,7 +50,7 @@ export function* createImage(request: ImageSetup, dependencies: ConductorDepende
   try {
     image = yield* createIfSubscribed(request, dependencies);
   } catch (error) {
-    // It is not an error if a stream only has to wait for admission. The stream's sender resends the SETUP.
+    // A temporary lack of resources is not an error: the sender resends the SETUP frame, which retries the creation.
     const isDeferred =
       error instanceof ControlProtocolError && error.errorCode === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE;
     if (!isDeferred && dependencies.budgets.mayWarnOfSetup(request.identity, request.sessionId)) {
@@ -209,8 +209,8 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
       lossDetector,
     });
     if (state.reservedPosition > 0) {
-      // Publish the reservation, so that clients do not pre-touch all pages. The receiver does not use this copy, but
-      // reads the reservation from the shared image state.
+      // Write the memory reservation to the log metadata, so that clients do not pre-touch all pages. The receiver
+      // ignores this copy, and reads the reservation from the shared image state.
       new SharedReservation(log.metadata).publish(state.reservedPosition, false);
     }
     const fields = { ...spec, sourceIdentity, identity: setup.identity, state, stateIndex, flow, counters, logMemory };
@@ -237,7 +237,7 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
   });
 }
 
-/** Allocates the image's counters, in the same order as Java Aeron because users see the counter ids. */
+/** Allocates the image's counters. The order is the same as in Java Aeron, because users see the counter ids. */
 function allocateCounters(spec: NewImageSpec, dependencies: ConductorDependencies, track: TrackResource) {
   const { correlationId, endpoint, links } = spec;
   const { sessionId, streamId, termLength, mtuLength } = spec.setup;

@@ -15,8 +15,8 @@ import type { SendEndpointRecord } from './send-endpoint-record.ts';
 import { awaitAddresses, awaitOpen, type DestinationRequest, type Steps } from './steps.ts';
 
 /**
- * Adds a destination to a publication. A host name that can't be resolved is accepted, because the sender later asks to
- * resolve the name again.
+ * Adds a destination to a publication. A host name that can't be resolved is accepted, because the sender retries the
+ * resolution later.
  *
  * @source aeron-driver/DriverConductor (AddSendDestinationCommand)
  */
@@ -84,7 +84,7 @@ function findSendEndpoint(
   return publication.endpoint;
 }
 
-// Matches a destination that adds or removes a NAT traversal path.
+// Matches a `path-to` destination URI, which specifies a NAT traversal path.
 
 const PATH_DESTINATION = /^aeron:udp\?path-to=([^|=]+)$/;
 
@@ -114,7 +114,7 @@ export function* removeReceiveDestination(request: DestinationRequest, dependenc
   dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
-/** Adds or removes a `path-to` destination, whose name is resolved later. Returns false for any other channel. */
+/** Adds or removes a `path-to` destination. Its host name is resolved later. Returns false for any other channel. */
 function tryChangePath(
   { correlationId, registrationId, channel }: DestinationRequest,
   isAdded: boolean,

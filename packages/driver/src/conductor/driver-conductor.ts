@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The conductor's duty cycle. At timer ticks the conductor checks clients and streams. It executes the next request of
- * each agent and the next client command, and updates the flow control of the streams that are due. It never waits and
+ * each agent and the next client command, and runs flow control for the streams that need an update. It never waits and
  * does no slow work itself. Conductor only.
  *
  * @source aeron-driver/DriverConductor
@@ -58,20 +58,20 @@ export class DriverConductor implements Agent {
     dependencies.job.watch(namedWaitQueue(resources.wakeFile, 'conductor'), 'optional');
     nativeProxy.registerJob(dependencies.job);
     if (this.schedule.watches !== undefined) {
-      // Java and C clients do not wake the driver, so the driver must poll for their first command. Those polls
-      // dominate idle CPU time, so their interval is twice the timer slack.
+      // Java and C clients do not wake the driver, so the driver must poll for their first command. Those polls use
+      // most of an idle driver's CPU time, so they run rarely: at twice the allowed timer delay (`timerSlackNs`).
       const intervalNs = Math.max(2 * dependencies.timerSlackNs, NS_PER_MS);
       this.schedule.watches.probe = { intervalNs, check: () => this.#checkForCommand() };
     }
-    // Other agents' responses are handled first, so that a command waiting for them can continue in the same pass.
+    // Handle other agents' responses first, so that a command that waits for one can continue in the same duty cycle.
     this.#stages = [
       () => nativeProxy.doWork(),
       () => sender.flush() + receiver.flush() + this.#agentEvents.doWork(),
       () => this.#commands.doWork(),
       () => dependencies.logMemoryManager.doWork(clock.now),
     ];
-    // The order is Java Aeron's. Clients come first, so a client's resources are released in the same tick that finds
-    // the client gone.
+    // Same order as in Java Aeron. Clients come first, so a dead client's resources are released in the tick that
+    // detects it.
     const timedLists = [
       dependencies.clients,
       dependencies.publicationLinks,
@@ -160,7 +160,7 @@ export class DriverConductor implements Agent {
       job.poll();
     }
     const threadCheckNs = clients.items.length > 0 ? this.#threadCheckDeadlineNs : Number.POSITIVE_INFINITY;
-    // Wake at least 1 ms from now, because the thread check can be overdue while commands are pending.
+    // Sleep for at least 1 ms, because the thread check's deadline stays in the past while commands are pending.
     const dueNs = Math.max(Math.min(nextTickNs, threadCheckNs, logMemoryManager.nextStepNs) + 1, now.ns + NS_PER_MS);
     if (dueNs < job.deadlineNs) {
       job.wakeAt(dueNs, timerSlackNs);
@@ -243,7 +243,7 @@ class BlockedCommandsCheck {
   #lastPosition: number;
   #timeOfLastMoveNs: number;
 
-  /** @param timeoutNs the client liveness timeout. No live client takes this long to write a command. */
+  /** @param timeoutNs the client liveness timeout. A running client never takes this long to write a command. */
   constructor(ring: ManyToOneRingBuffer, timeoutNs: number, nowNs: number) {
     this.#ring = ring;
     this.#timeoutNs = timeoutNs;

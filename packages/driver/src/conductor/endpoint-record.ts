@@ -25,7 +25,8 @@ export abstract class EndpointRecord {
   /**
    * Whether the channel has the tag of this endpoint.
    *
-   * @throws AeronError INVALID_ARGUMENT if the tag matches, but the channel contradicts the endpoint's own channel.
+   * @throws AeronError INVALID_ARGUMENT if the tag matches, but the channel's parameters conflict with those of the
+   *   endpoint.
    */
   abstract matchesTag(channel: UdpChannel): boolean;
   /** Frees the counters. */
@@ -82,7 +83,10 @@ class EndpointStatus {
     return this.state === 'ACTIVE';
   }
 
-  /** Marks the endpoint as active. `boundAddress` is undefined if only its destinations have sockets. */
+  /**
+   * Marks the endpoint as active. `boundAddress` is undefined if the endpoint has no socket besides those of its
+   * destinations.
+   */
   onOpened(boundAddress: string | undefined): void {
     this.#state.transition('ACTIVE');
     if (boundAddress !== undefined) {

@@ -18,8 +18,8 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   protected readonly dependencies: BaseDependencies;
   readonly #name: string;
   /**
-   * The endpoints by id and by canonical form. Maps are used instead of a list, because a cluster leader has one
-   * endpoint per client.
+   * The endpoints by id, and by the canonical form of their channel. A list would be too slow, because a cluster leader
+   * has one endpoint per client.
    */
   readonly #endpoints = new Map<number, Endpoint>();
   readonly #canonicalFormIndex = new Map<string, Endpoint[]>();
@@ -48,7 +48,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
    * Finds the endpoint of the channel: the one with the same tag, else the one with the same canonical form.
    *
    * @throws ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE if the endpoint is closing.
-   * @throws AeronError as `matchesTag`.
+   * @throws AeronError from `matchesTag`.
    */
   find(channel: UdpChannel): Endpoint | undefined {
     const match = (channel.tag === undefined ? undefined : this.byTag(channel)) ?? this.#byCanonicalForm(channel);
@@ -130,7 +130,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
     }
   }
 
-  /** Whether a channel needs a separate endpoint, although an endpoint with the same addresses exists. */
+  /** Whether a channel needs a separate endpoint, even though an endpoint with the same addresses exists. */
   protected needsOwnSocket(_channel: UdpChannel, _existing: UdpChannel): boolean {
     return false;
   }

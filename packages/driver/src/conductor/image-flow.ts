@@ -20,29 +20,26 @@ import type { LogUsage } from './log-memory.ts';
 import type { LogReservation } from './log-reservation.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
-/**
- * The minimum subscriber progress that justifies an extra status message. Less progress would not free a memory page.
- */
+/** The minimum subscriber progress for which an early status message is sent. Less would not free a memory page. */
 const REPORTED_STEP_LENGTH = 4096;
-/** The inactivity after which a sender counts as idle, so that its gaps no longer cause frequent scans. */
+/** A sender counts as idle after this long without activity. The image's gaps are then scanned less often. */
 const SENDER_IDLE_NS = 20_000_000;
 /** While a sender is idle, the interval between scans for gaps doubles, up to this maximum. */
 const MAX_SCAN_INTERVAL_NS = 200_000_000;
 /**
- * The maximum bytes of memory that an image may use per received byte. The limit stops a sender from exhausting memory
- * with padding and gaps.
+ * The maximum bytes of memory that an image may use per received byte. Without this limit, a sender could exhaust the
+ * memory by sending padding or leaving gaps.
  */
 const USED_TO_RECEIVED_RATIO = 4;
-/** The maximum reserved bytes per used byte, for the images of a peer that is close to its memory quota. */
+/** The maximum ratio of reserved to used memory. Applies to the images of a peer that is close to its memory quota. */
 const RESERVED_TO_USED_RATIO = 4;
 /**
- * The minimum window of an image, regardless of what other streams use. This window holds two frames of the maximum
- * length.
+ * The minimum receiver window of an image, however much memory other streams use. It holds two maximum-length frames.
  */
 export const MIN_IMAGE_WINDOW_LENGTH = 128 * 1024;
 /**
- * How far the memory reservation runs ahead of the highest position if the sender does not wait for this receiver, as
- * in a multicast group.
+ * How far ahead of the high-water mark memory is reserved if the sender does not wait for this receiver, as in a
+ * multicast group.
  */
 const MULTICAST_LOOKAHEAD_BYTES = 2 * 1024 * 1024;
 
@@ -70,7 +67,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   private readonly state: SharedImageState;
   private readonly congestionControl: CongestionControl;
   private readonly lossDetector: ImageLossDetector;
-  /** The congestion control's input, reused in each update to avoid allocation. */
+  /** The input of the loss detector's scan, reused in each update to avoid allocation. */
   private readonly rebuild: {
     rebuildPosition: number;
     hwmPosition: number;
@@ -87,22 +84,23 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   private smWindowLength: number;
   private readonly cleaner: TermCleaner;
   private fastestPosition = 0;
-  /** Whether the next update sends a status message even for little progress, so that both ends can free memory. */
+  /**
+   * Whether the next update sends a status message even after little progress, so that sender and receiver can free
+   * memory.
+   */
   private isReportRequested = false;
   private rttChangeNumber: number;
   private readonly reservation: LogReservation | undefined;
   /** The end of the memory reservation, as last passed to the receiver. */
   private readonly reservedPosition = new Int64Cell();
-  /** How far the reservation should be ahead of the highest position. */
+  /** How far ahead of the high-water mark memory should be reserved. */
   private lookaheadBytes: number;
   /**
-   * The window that congestion control wanted for the last status message. The memory reservation may have allowed only
-   * a smaller window.
+   * The window that congestion control proposed for the last status message. The window that was sent may be smaller,
+   * because the memory reservation limits it.
    */
   private targetWindowLength: number;
-  /**
-   * The time of the last packet (receiver's clock), and of the last progress that a gap scan saw (conductor's clock).
-   */
+  /** When the last packet arrived (receiver's clock), and when a gap scan last saw progress (conductor's clock). */
   private readonly lastPacket = new Int64Cell();
   private readonly lastProgress = new Int64Cell();
   private readonly nextScan = new Int64Cell();
@@ -210,7 +208,9 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
     return 1;
   }
 
-  /** Returns the lowest position that can still be read, and requests an early status message. */
+  /**
+   * Returns the lowest position that a subscriber may still read. As a side effect, requests an early status message.
+   */
   neededPosition(): number {
     this.isReportRequested = true;
     return this.slowestBelow(this.state.sentSmPosition);
@@ -263,14 +263,15 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
    * Sets `slowest` to the position of the slowest subscriber, but no lower than the position of the last status
    * message.
    *
-   * If all subscribers are untethered and resting, all complete data counts as consumed, so that the sender continues
-   * without them.
+   * If all subscribers are untethered and resting, all data up to the rebuild position counts as consumed, so that the
+   * sender continues without them.
    */
   private trackSubscribers(): void {
     this.slowest = (this.hasSubscribers ? this.highWater : this.rebuilt).value;
     this.fastest = this.fastestPosition;
     this.scanSubscribers();
-    // A subscriber can write any value to its position counter, so limit the values to whole frames that were received.
+    // A subscriber can write any value to its position counter, so clamp the values to received data and align them to
+    // frames.
     this.fastestPosition = Math.min(this.fastest, this.highWater.value);
     this.slowest = Math.max(alignedDown(this.slowest), this.smPosition.value);
   }
@@ -278,12 +279,12 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
   /** Advances the rebuild position, and scans for gaps beyond that position. */
   private advance(now: CycleTime): void {
     const { rebuild, termLength, rebuilt } = this;
-    // Scan no further than the reservation, because even reading an unwritten part of a sparse log allocates a page.
+    // Scan only within the memory reservation, because even reading an unwritten part of a sparse log allocates a page.
     const hwm = Math.min(this.highWater.value, this.reservedPosition.value);
     const fastest = alignedDown(this.fastestPosition);
     const position = Math.max(rebuilt.value, fastest);
     if (position >= hwm) {
-      // Nothing is missing: the usual case of an idle stream.
+      // There is no gap. This is the usual case for an idle stream.
       this.isSenderIdle = false;
       this.hasProgressed = true;
       this.lossDetector.onComplete(now);
@@ -334,7 +335,7 @@ export class ImageFlow extends SubscribedFlow implements LogUsage {
       ? Math.max(maxWindowLength, Math.min(MULTICAST_LOOKAHEAD_BYTES, this.termLength / 2))
       : maxWindowLength;
     reservation.onWritten(Math.min(this.highWater.value, reservation.end));
-    // Grow the window only with traffic, or a peer's many idle streams would use up that peer's memory quota.
+    // Grow the window only as data arrives. Otherwise many idle streams could use up their peer's memory quota.
     const trafficLimit = reservation.owner.isWellUnderQuota(maxWindowLength)
       ? Number.POSITIVE_INFINITY
       : RESERVED_TO_USED_RATIO * reservation.usedLength;

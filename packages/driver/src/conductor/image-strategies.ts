@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Chooses how an image requests lost data and how its receiver window changes. Conductor only. */
+/** Chooses an image's NAK strategy and its congestion control. Conductor only. */
 import { DRIVER_COUNTERS, SETUP_GROUP_FLAG, uriParameter } from '@aeron/codecs/internal';
 import type { AtomicCounter } from '@aeron/core/internal';
 import { parseChannel } from '../channels/parse-channel.ts';
@@ -22,11 +22,13 @@ import {
 } from '../strategies/feedback-delay.ts';
 import type { BaseDependencies } from './base-dependencies.ts';
 
-/** The minimum base delay between two NAKs, because a channel may have `nak-delay=0`. */
+/**
+ * The lower bound of the delay from which the NAK retry interval is computed, because a channel may have `nak-delay=0`.
+ */
 const NAK_DELAY_MIN_NS = 1000;
 
 /**
- * Whether there may be other receivers that lose the same data.
+ * Whether the stream may have other receivers that lose the same data, as with multicast.
  *
  * @source aeron-driver/DriverConductor (isMulticastSemantics)
  */
@@ -66,8 +68,8 @@ export function feedbackDelay(
 }
 
 /**
- * Whether the image NAKs all its gaps at once. An image in a receiver group does not, because every receiver of the
- * group would send that many NAKs.
+ * Whether the image sends NAKs for all its gaps at once. It does not in a receiver group, because all receivers
+ * together would send too many NAKs.
  */
 export function requestsAllGaps({ isReliable, isGroup }: LossPolicy, config: DriverConfig): boolean {
   return isReliable && !isGroup && config.nakUnicastAllGaps;

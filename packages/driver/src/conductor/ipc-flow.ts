@@ -11,8 +11,8 @@
 import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
 
 /**
- * The lookahead equals all the traffic of the last measuring period, because an IPC stream can advance without waking
- * the conductor.
+ * Reserve memory ahead for 100% of the last measuring period's traffic, because an IPC stream can advance without
+ * waking the conductor.
  */
 const LOOKAHEAD_FRACTION = 1;
 
@@ -39,8 +39,8 @@ export class IpcFlow extends PublisherFlow {
   }
 
   /**
-   * Samples the subscribers and returns the new `consumerPosition`. For an inactive publication, this method is called
-   * instead of `update`.
+   * Reads the subscriber positions and returns the new `consumerPosition`. Replaces `update` once the publication is
+   * inactive.
    */
   sampleConsumerPosition(published: number): number {
     this.slowest = published;
@@ -50,7 +50,7 @@ export class IpcFlow extends PublisherFlow {
     return this.consumedPosition;
   }
 
-  /** Advances the publisher limit. `hasConsumers` includes resting subscribers, which do not hold the limit back. */
+  /** Advances the publisher limit. `hasConsumers` includes resting subscribers, which cause no back pressure. */
   override update(hasConsumers = false): number {
     this.hasMoved = this.samplePublisher();
     const published = this.producers.value;
@@ -58,7 +58,7 @@ export class IpcFlow extends PublisherFlow {
       this.slowest = published;
       this.fastest = this.consumedPosition;
       this.scanSubscribers();
-      // Subscribers may have advanced since the publisher was sampled. The next duty cycle picks up that progress.
+      // Subscribers may have passed `published` since it was read. The next duty cycle picks up that progress.
       this.consumedPosition = Math.min(this.fastest, published);
     } else if (hasConsumers) {
       this.consumedPosition = this.skipMessages(this.consumedPosition);
@@ -69,8 +69,8 @@ export class IpcFlow extends PublisherFlow {
     const window = this.reserveWindow();
     const newLimit = this.slowest + window;
     if (window < this.windowLength) {
-      // The window is limited by the memory reservation here, so raise the publisher limit at every increase, even one
-      // below `tripGain`.
+      // The memory reservation has reduced the window, so apply every increase of the publisher limit, even one below
+      // `tripGain`.
       this.tripLimit = this.limit.value + 1;
     }
     if (newLimit < this.tripLimit && !this.isCleaning) {
@@ -93,7 +93,9 @@ export class IpcFlow extends PublisherFlow {
     return this.joinPosition();
   }
 
-  /** Lowers the publisher limit when there are no subscribers, so that no data is written that is never read. */
+  /**
+   * Lowers the publisher limit when there are no subscribers, so that the publisher can't write data that nobody reads.
+   */
   private lowerLimit(): number {
     const position = this.consumedPosition;
     if (this.limit.value <= position) {

@@ -43,7 +43,10 @@ export class IpcPublication extends Publication<IpcFlow> {
     return link.kind === 'ipc' && link.streamId === this.streamId && link.matchesSession(this.sessionId);
   }
 
-  /** Handles a client's rejection: all subscriptions lose the image until the image liveness timeout has passed. */
+  /**
+   * Handles a client's rejection of the image. All subscriptions lose the image until the image liveness timeout has
+   * passed.
+   */
   reject(reason: string, nowNs: number): void {
     const { dependencies } = this;
     this.#notifyPublisher(reason);

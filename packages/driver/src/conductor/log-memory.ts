@@ -15,16 +15,19 @@ import { type AtomicCounter, type CycleTime, type ErrorHandler, NS_PER_SECOND, t
 import type { MappedLog } from '../resources/mapped-log.ts';
 import type { LogReservation } from './log-reservation.ts';
 
-/** A stream with a small log soon reuses its pages, so it also counts as fast at this many terms per second. */
+/** A stream also counts as fast above this many terms per second, because a small log then reuses its pages quickly. */
 const FAST_TERMS_PER_SECOND = 2;
-/** A slow stream above this rate releases pages between the timer ticks too. */
+/**
+ * Above this rate, a stream that does not count as fast releases pages every `BUSY_INTERVAL_NS`, not only at timer
+ * ticks.
+ */
 const BUSY_BYTES_PER_SECOND = 256 * 1024;
 const BUSY_INTERVAL_NS = 50_000_000;
-/** The minimum interval over which a rate is measured. Timer ticks can come earlier than that. */
+/** The minimum interval over which a stream's throughput is measured. Timer ticks can be more frequent. */
 const MIN_RATE_INTERVAL_NS = 500_000_000;
 /** The maximum bytes of log memory that one duty cycle releases. Releasing that much takes about 1 ms. */
 const STEP_LENGTH = 4 * 1024 * 1024;
-/** The maximum number of logs that one duty cycle checks, because even a single page costs a system call. */
+/** The maximum number of logs that one duty cycle checks, because releasing even one page costs a system call. */
 const LOGS_PER_STEP = 256;
 /**
  * The distance ahead of the writer within which pages are never released, because a publisher may have passed the limit
@@ -33,18 +36,17 @@ const LOGS_PER_STEP = 256;
 const MARGIN_LENGTH = 512 * 1024;
 const MARGINS_PER_TERM = 4;
 /**
- * Before pages within this distance ahead of the publishers are released, the publishers are paused for
- * `PUBLISHER_PAUSE_NS`. The reason is that messages that already passed the limit check could be written this far ahead
- * during one release step.
+ * Publishers are paused for `PUBLISHER_PAUSE_NS` before pages within this distance ahead of them are released.
+ * Otherwise messages that have already passed the limit check could be written to those pages during the release.
  */
 const GUARD_DISTANCE_BYTES = 8 * 1024 * 1024;
 const PUBLISHER_PAUSE_NS = 5_000_000;
 
-/** The usage of a log, as tracked by the stream's flow control. */
+/** The positions that delimit the part of a log that is in use. The stream's flow control implements this interface. */
 export interface LogUsage {
   /** The lowest position that any reader can still read. */
   neededPosition(): number;
-  /** The end of what was written or claimed. */
+  /** The end position of the data that was written or claimed. */
   writtenPosition(): number;
   /** The exclusive upper bound for writes, until the conductor raises the limit. */
   maxWritablePosition(): number;
@@ -60,8 +62,8 @@ export interface LogMemoryFields {
   /** The counter for the log's memory usage, in bytes. */
   readonly counter: AtomicCounter;
   /**
-   * Releases pages that the writer will soon reuse. The range is given as positions in the writer's next lap around the
-   * log. Returns false to request a retry.
+   * Releases pages that the writer will soon reuse. The log is a ring, and `start` and `end` are the positions that
+   * those pages will have when they are reused. Returns false if the call must be retried.
    */
   readonly discardAhead: (start: number, end: number) => boolean;
   /** Pauses or resumes the publishers. Absent if the driver itself is the writer. */
@@ -80,7 +82,10 @@ export class LogMemory {
   #canDiscard: boolean;
   #pauseEndNs: number | undefined;
   #hasFailed = false;
-  /** The pages below this position were released, or were retained for reuse in the writer's next lap. */
+  /**
+   * The start of the used range. Pages below it were released, or were retained because the writer will soon reuse
+   * them.
+   */
   #usedStart: number;
   /** The end position of the margin ahead of the writer, whose pages were not released. */
   #marginEnd = 0;
@@ -112,7 +117,9 @@ export class LogMemory {
     return this.#pauseEndNs !== undefined;
   }
 
-  /** Releases the next unneeded pages if the stream is slow or memory-starved, and returns their size in bytes. */
+  /**
+   * Releases the next unneeded pages if the stream is slow or short of memory. Returns the number of bytes released.
+   */
   step(nowNs: number): number {
     if (this.#hasFailed) {
       return 0;
@@ -270,7 +277,7 @@ export class LogMemoryManager {
     return this.#busyLogs.size > 0 ? this.#busyDeadlineNs : Number.POSITIVE_INFINITY;
   }
 
-  /** Releases pages of the logs that are due. Returns 1 if it released any, and otherwise 0. */
+  /** Releases pages of the logs in `#dueLogs`. Returns 1 if it released any, and otherwise 0. */
   doWork(now: CycleTime): number {
     if (this.#busyLogs.size > 0 && now.ns > this.#busyDeadlineNs) {
       this.#busyDeadlineNs = now.ns + BUSY_INTERVAL_NS;

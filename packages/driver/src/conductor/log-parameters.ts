@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Computes the log metadata of publications and images, which is read by tools and clients, including those of Java
- * Aeron.
+ * Computes the log metadata of publications and images. Tools and clients, including Java Aeron's, read this metadata.
  */
 
 import { LogBufferType, type LogParameters } from '@aeron/codecs/internal';
@@ -67,7 +66,7 @@ export interface ImageLogStream extends ImageSetup {
   readonly correlationId: number;
   readonly isReliable: boolean;
   readonly isSparse: boolean;
-  /** Whether other receivers may lose the same data. */
+  /** Whether the stream has multicast semantics: other receivers may lose the same data. */
   readonly isGroup: boolean;
   /** The parameters of the endpoint's channel. */
   readonly params: SubscriptionParams;

@@ -13,11 +13,11 @@ import { PARTITION_COUNT } from '@aeron/codecs/internal';
 import { assert } from '@aeron/core/internal';
 import { assertPartsFit, type MemoryBudget, type MemoryLengths, type ReservationPurpose } from './memory-budget.ts';
 
-/** When a reservation grows, it takes extra bytes: a quarter of the used length, but at most this value. */
+/** A growing reservation adds a margin of a quarter of its used bytes, but at most this many bytes. */
 const MAX_EXTRA_LENGTH = 1024 * 1024;
-/** A reservation that does not fit is retried with a smaller size, down to this length. */
+/** If a reservation can't grow by the requested amount, smaller increments are tried, down to this length. */
 const MIN_STEP_LENGTH = 128 * 1024;
-/** The number of mappings per log, each with its own page tables: conductor, sender or receiver, and one client. */
+/** How often each log is mapped, each time with separate page tables: conductor, sender or receiver, one client. */
 const MAPPING_COUNT = 3;
 const PAGE_TABLE_ENTRY_LENGTH = 8;
 const NO_MEMORY: MemoryLengths = { reserved: 0, used: 0, ahead: 0, requested: 0 };
@@ -30,15 +30,15 @@ export interface LogRequirements {
 }
 
 /**
- * Why a log needs memory. `growth`: for a larger window. `backlog`: for a large message while earlier messages are
- * unread. `message`: for a large message while none are unread.
+ * Why a log needs more memory. `growth`: to enlarge its window. `backlog`: for a large message, while earlier messages
+ * are still unread. `message`: for a large message, when all earlier messages have been read.
  */
 export type ReservationReason = 'growth' | 'backlog' | 'message';
 
-/** The owner that a log is charged to: a peer, or the clients of the driver. */
+/** The account that a log's memory is charged to: either one peer, or all local clients together. */
 export interface LogOwner {
   readonly isTrusted: boolean;
-  /** Whether more was written for this owner than its quota allows. */
+  /** Whether the memory charged to this owner exceeds its quota, or the driver's memory budget is exceeded. */
   isOverQuota(): boolean;
   /** Whether the owner would still use only a small part of its quota with `length` more bytes. */
   isWellUnderQuota(length: number): boolean;
@@ -50,13 +50,13 @@ export interface LogOwner {
   reservePageTables(length: number): void;
   /** Called when the stream starts to be throttled for lack of memory. */
   onStarved(): void;
-  /** Called when a publisher has waited a long time for the memory for a message of this length. */
+  /** Called when a publisher has waited a long time for `length` bytes of memory for one message. */
   onLongWait(length: number): void;
   close(): void;
 }
 
 export interface LogReservationFields extends LogRequirements {
-  /** The length of the file. */
+  /** The length of the log buffer file in bytes. */
   readonly logLength: number;
   readonly pageLength: number;
   /** The size of one page table, which equals the machine's page size. */
@@ -75,7 +75,7 @@ export class LogReservation {
   end = Number.POSITIVE_INFINITY;
   /** Whether the stream has less memory than it needs. */
   isStarved = false;
-  /** Called each time that the stream gets less memory than it needs. */
+  /** Called whenever the stream is granted less memory than it needs. */
   onStarved: () => void = () => undefined;
   /** Called when a memory-starved stream has released pages. */
   onPagesReleased: () => void = () => undefined;
@@ -84,20 +84,17 @@ export class LogReservation {
   readonly #pageLength: number;
   readonly #pageTableLength: number;
   readonly #ringLength: number;
-  /**
-   * The reserved bytes besides the terms: the metadata, and the page at the reservation's end that subscribers read.
-   */
+  /** The bytes reserved in addition to the terms: the metadata, and one page that subscribers read past `end`. */
   readonly #overheadLength: number;
   #minLength: number;
-  /** The reserved bytes of the terms. */
+  /** The number of reserved bytes in the three terms. */
   #length: number;
-  /** The used bytes of the terms. */
+  /** The number of used bytes in the three terms. */
   #usedLength: number;
-  /** The end position of the last large message that got extra memory. `shrink` resets this position. */
+  /** The end position of the last large message for which the reservation grew. `shrink` resets it. */
   #messageEnd = 0;
   #chargedMemory = NO_MEMORY;
   #firstPosition = 0;
-  /** The pages below this position were released. */
   #start = 0;
   #canReleasePages = true;
   #isClosed = false;
@@ -136,7 +133,7 @@ export class LogReservation {
     return this.isStarved || (this.#budget.isStarved && this.#length > this.#budget.fairShareBytes);
   }
 
-  /** Whether the owner is over its quota, and the log could still grow by a write beyond the reservation. */
+  /** Whether the owner is over its quota and this log can still grow, through writes beyond its reservation. */
   get isOverQuota(): boolean {
     return this.#minLength < this.#ringLength && this.owner.isOverQuota();
   }
@@ -178,8 +175,8 @@ export class LogReservation {
     const maxEnd = isUnbounded ? Number.POSITIVE_INFINITY : this.#start + this.#minLength + maxLength;
     const preferredEnd = Math.min(Math.max(neededEnd, targetEnd) + extraLength, maxEnd);
     if (!this.#tryMoveEndBetween(Math.min(neededEnd, maxEnd), preferredEnd)) {
-      // Fall back to the minimum window. The current reserved length may include a message that ran past the end of the
-      // reservation. Reserving that length again would let another such message through.
+      // Fall back to the minimum window, not to the current reserved length. That length may be inflated by a message
+      // that overran the reservation, and reserving it again would let another such message through.
       this.#tryMoveEnd(this.#start + this.#minLength, 'growth');
     }
     this.#setStarved(this.end < neededEnd);
@@ -204,7 +201,7 @@ export class LogReservation {
     return true;
   }
 
-  /** Moves the end back to `position`. The caller must lower the publisher limit, and `reconcile` frees the memory. */
+  /** Moves `end` back to `position`. The caller must lower the publisher limit. `reconcile` later frees the memory. */
   shrink(position: number): void {
     // The publisher may have abandoned the message. An abandoned message must not block other memory requests.
     this.#messageEnd = 0;
@@ -213,10 +210,7 @@ export class LogReservation {
     }
   }
 
-  /**
-   * Raises the minimum window of a stream that can't otherwise progress. The request has the same priority in the
-   * budget as a new stream.
-   */
+  /** Raises the minimum window of a stream that is otherwise stuck. The budget treats this like a new stream. */
   raiseMinimum(): void {
     for (let extra = Math.max(this.#length, MAX_EXTRA_LENGTH); extra >= MIN_STEP_LENGTH; extra /= 2) {
       if (this.owner.isTrusted && this.#budget.fits(extra, 'stream')) {
@@ -250,14 +244,14 @@ export class LogReservation {
       const end = Math.max(this.end, usedEnd);
       this.#start = start;
       this.#canReleasePages = canReleasePages;
-      // Padding can move the start of an image beyond its used pages.
+      // Clamp to 0, because padding frames can move an image's `start` beyond `usedEnd`.
       this.#usedLength = Math.min(Math.max(usedEnd - start, 0), this.#ringLength);
       this.#length = this.#bytesUpTo(end);
       this.#charge();
     }
   }
 
-  /** Releases what was reserved beyond `position`. Nothing may be written to the log any more. */
+  /** Releases the memory reserved beyond `position`. After this call, nothing may be written to the log. */
   finish(position: number): void {
     if (this.end !== Number.POSITIVE_INFINITY) {
       this.shrink(position);
@@ -321,8 +315,8 @@ export class LogReservation {
 
   #mayGrow(length: number, extra: number, reason: ReservationReason): boolean {
     if (!this.#canReleasePages) {
-      // Check only the driver's budget and not the owner's quota, because a log that cannot release pages would stall
-      // permanently if denied.
+      // Check only the driver's budget, not the owner's quota. A log that cannot release pages would stall permanently
+      // if the request were denied.
       return this.#budget.fits(extra, this.owner.isTrusted ? 'message' : 'peerStream');
     }
     if (reason !== 'growth' && !this.#budget.acceptsRequest(extra)) {
@@ -369,7 +363,7 @@ export class LogReservation {
     return Math.max(this.#minLength, Math.min(end - this.#start, this.#ringLength));
   }
 
-  /** The page tables for the metadata, and for the terms up to `end`. */
+  /** Returns the bytes of page tables needed to map the metadata, and the terms up to position `end`. */
   #pageTableBytesUpTo(end: number): number {
     const tableLength = this.#pageTableLength;
     const coveredLength = (tableLength / PAGE_TABLE_ENTRY_LENGTH) * tableLength;

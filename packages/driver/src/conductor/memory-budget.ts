@@ -17,8 +17,8 @@ import { cncFileLength } from '../config/driver-config.ts';
 import type { DriverResources } from '../shared/driver-resources.ts';
 
 /**
- * For each purpose, the fraction of the budget up to which memory may be reserved for that purpose. So a shortage
- * throttles the largest streams first, and rejects new streams last. Peers can never go beyond the fraction for
+ * For each purpose, how full the budget may get before requests for that purpose are denied. A shortage therefore
+ * throttles the largest streams first, and rejects new streams last. Peers never get more than the fraction for
  * `errorReply`. The headroom above `stream` is for Java and C publishers, which write without reserving.
  */
 const LIMIT_BY_PURPOSE = {
@@ -27,7 +27,7 @@ const LIMIT_BY_PURPOSE = {
   fairShareGrowth: 24 / 32,
   peerMessage: 25 / 32,
   peerStream: 26 / 32,
-  /** For a minimum-size stream on which a server sends a client the reason for its rejection. */
+  /** For a minimum-size stream on which a server tells a client why that client was rejected. */
   errorReply: 27 / 32,
   message: 29 / 32,
   stream: 30 / 32,
@@ -35,16 +35,15 @@ const LIMIT_BY_PURPOSE = {
 /** The fraction of the budget that is shared evenly among logs in advance, so that a burst is not throttled. */
 const FAIR_SHARE_FRACTION = 1 / 8;
 /**
- * The fractions of unused memory that may be reserved as lookahead, and for unwritten large messages. They are limited
- * because other drivers on the file system see only used memory, not reservations.
+ * The fractions of unused memory that may be reserved as lookahead, and for large messages that are not yet written.
+ * Both are capped, because other drivers on the same file system see only used memory, not reservations.
  */
 const AHEAD_FRACTION = 1 / 4;
 const REQUESTED_FRACTION = 1 / 8;
 /**
- * Caps the budget size from which the headroom is computed. The headroom is the part of the budget that a purpose in
- * `LIMIT_BY_PURPOSE` may not use.
- * The headroom does not shrink when other processes use memory, or several drivers together would leave no headroom.
- * Without this cap, the headroom would make a large, nearly full disk unusable.
+ * The headroom is the part of the budget that a purpose in `LIMIT_BY_PURPOSE` may not use. It does not shrink when
+ * other processes use memory, because several drivers together would then leave none. It is computed from a budget of
+ * at most this size, so that it does not make a large, nearly full disk unusable.
  */
 const MAX_SHARED_LENGTH = 512 * 1024 * 1024;
 /** Free memory is measured again after this time, or after this fraction of the budget was reserved. */
@@ -54,14 +53,14 @@ const MEASUREMENT_FRACTION = 1 / 64;
 const REQUEST_LIFETIME_NS = 2 * NS_PER_SECOND;
 
 /**
- * The share of a container's memory limit for logs and peers' page tables: 1/2, leaving the rest to the heap. In a
- * small container the share is up to 2/3, so that 1,200 sessions fit into 2 GiB.
+ * The share of a container's memory limit that logs and peers' page tables may use. It is 1/2, which leaves the rest to
+ * the heap. In a small container it is up to 2/3, so that 1,200 sessions fit into 2 GiB.
  */
 const CONTAINER_SHARE = { fraction: 1 / 2, smallFraction: 2 / 3, smallLength: 1365 * 1024 * 1024 };
 
 export type ReservationPurpose = keyof typeof LIMIT_BY_PURPOSE;
 
-/** The byte counts of one log, or of all logs. The other fields are parts of `reserved`. */
+/** The memory in bytes of one log, or of all logs. `reserved` includes the bytes in the other three fields. */
 export interface MemoryLengths {
   readonly reserved: number;
   readonly used: number;
@@ -73,14 +72,16 @@ export interface MemoryLengths {
 
 /** Asserts that the parts fit into `reserved`. `ahead` and `requested` may overlap each other, but not `used`. */
 export function assertPartsFit({ reserved, used, ahead, requested }: MemoryLengths): void {
-  assert(Math.min(used, ahead, requested) >= 0, 'a part of the reserved memory is negative');
+  assert(Math.min(used, ahead, requested) >= 0, 'the used, lookahead or requested byte count is negative');
   assert(used + Math.max(ahead, requested) <= reserved, 'memory usage exceeds the reserved memory');
 }
 
 type Resources = Pick<DriverResources, 'config' | 'platform'>;
 
 export class MemoryBudget {
-  /** The budget if nothing else uses shared memory. It can change when a file system or a limit is resized. */
+  /**
+   * The budget in bytes if no other process uses shared memory. Resizing the file system or memory limit changes it.
+   */
   maxLength: number;
   logCount = 0;
   /** The bytes that are reserved for the page tables of peers' logs. They reduce the budget in a container. */
@@ -89,7 +90,7 @@ export class MemoryBudget {
   readonly #clock: Pick<Clock, 'nanoTime'>;
   readonly #total = { reserved: 0, used: 0, ahead: 0, requested: 0 };
   #spaceLength = Number.POSITIVE_INFINITY;
-  /** The maximum size of the logs and their page tables together. */
+  /** The bytes that the container's memory limit allows for the logs and their page tables together. */
   #containerLength = Number.POSITIVE_INFINITY;
   #measuredAtNs = Number.NEGATIVE_INFINITY;
   #reservedSinceMeasurement = 0;
@@ -128,14 +129,12 @@ export class MemoryBudget {
     return hasWaitingMessage || this.#total.reserved > this.#levelOf('growth');
   }
 
-  /**
-   * Whether reservations exceed all limits. Only unreserved writes by a publisher, or another process, can cause this.
-   */
+  /** Whether reservations exceed the highest limit. The cause is another process, or a write without a reservation. */
   get isExceeded(): boolean {
     return this.#total.reserved > this.#levelOf('stream');
   }
 
-  /** Whether `length` more bytes fit for this purpose. `aheadLength` is the part that is only lookahead. */
+  /** Whether `length` more bytes fit the limit for `purpose`. `aheadLength` is how many of them are lookahead. */
   fits(length: number, purpose: ReservationPurpose, aheadLength = 0): boolean {
     const nowNs = this.#clock.nanoTime();
     if (
@@ -161,7 +160,7 @@ export class MemoryBudget {
     return requested === 0 || requested + length <= (this.#length - used) * REQUESTED_FRACTION;
   }
 
-  /** Returns an error message if a new log with `length` bytes and these page tables does not fit. */
+  /** Returns an error message if a new log of `length` bytes, plus its page tables, does not fit the budget. */
   rejection(length: number, purpose: ReservationPurpose, pageTablesLength = 0): MessageText | undefined {
     this.measure();
     this.pageTablesLength += pageTablesLength;
@@ -206,8 +205,8 @@ export class MemoryBudget {
   }
 
   /**
-   * Describes what limits the budget. The text omits values that change, because the error log stores each distinct
-   * message.
+   * Describes what limits the budget. The text omits values that change, because each variant would add an entry to the
+   * error log.
    */
   get describeLimit(): MessageText {
     const { config, platform } = this.#resources;

@@ -15,7 +15,7 @@ export interface MultiDestinationSubscription {
 /**
  * Finds the subscription to which a client adds a destination.
  *
- * @throws ControlProtocolError UNKNOWN_SUBSCRIPTION if it does not exist or has no destinations.
+ * @throws ControlProtocolError UNKNOWN_SUBSCRIPTION if the subscription does not exist, or lacks `control-mode=manual`.
  * @source aeron-driver/DriverConductor (findMdsSubscriptionLink)
  */
 export function findMultiDestinationSubscription(

@@ -75,8 +75,8 @@ export class NetworkPublication extends Publication<PublicationFlow> {
   }
 
   /**
-   * Without receivers, the sender's position follows the spies. Spies signal their progress only occasionally, so the
-   * conductor must poll them.
+   * Without receivers, the sender position advances with the spies' positions. Spies signal their progress only
+   * occasionally, so the conductor must poll them.
    */
   override get needsPolling(): boolean {
     const { flow } = this;

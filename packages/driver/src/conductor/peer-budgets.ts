@@ -24,13 +24,13 @@ import { MemoryBudget, type ReservationPurpose } from './memory-budget.ts';
 const DEFAULT_MAX_MEMORY = 2 ** 30;
 const DEFAULT_BUDGET_FRACTION = 1 / 2;
 /**
- * The bytes of counter buffer per stream, from which the default limit on streams is computed. A stream has five to
- * nine counters.
+ * The bytes of the counter buffer assumed per stream, used to compute the default limit on the number of streams. A
+ * stream has five to nine counters.
  */
 const COUNTERS_LENGTH_PER_STREAM = 16 * 128;
 /**
- * The term length above which a log does not fit a normal arena, so that mapping the log can cause a full garbage
- * collection.
+ * Above this term length, a log does not fit a normal arena (a preallocated address range), so mapping it can cause a
+ * full garbage collection.
  */
 const LARGE_TERM_LENGTH = 128 * 1024 * 1024;
 /**
@@ -42,19 +42,19 @@ const QUOTA_FRACTIONS: Readonly<Record<ReservationReason, number>> = {
   backlog: 1 / 2,
   message: 15 / 16,
 };
-/** While a peer uses less than this fraction of its quota, its images get their whole window in advance. */
+/** While a peer uses less than this fraction of its quota, the full window of its images is reserved in advance. */
 const LOW_USAGE_FRACTION = 1 / 16;
 /**
  * Windows are not reserved in advance once all peers together use this fraction of the driver's memory budget, because
  * an attacker may have many addresses.
  */
 const LOW_TOTAL_USAGE_FRACTION = 7 / 8;
-/** Other streams leave this much of a quota free, so that a server can send a rejection reason on a small stream. */
+/** The bytes of each quota that ordinary streams must leave free, so that a server can still send an error reply. */
 const ERROR_REPLY_BYTES = 256 * 1024;
 /**
  * The budget for the page tables of all peers. It is half of the memory beyond `PROCESS_MEMORY_LENGTH`, but at least
- * 1/8 of the total memory. It is capped at the greater of `length` and 1/4 of the total memory.
- * One peer may use 15/16 of this budget, so that 1,200 sessions from one address fit into 2 GiB.
+ * 1/8 of the total memory. It is capped at the greater of 768 MiB and 1/4 of the total memory. One peer may use 15/16
+ * of this budget, so that 1,200 sessions from one address fit into 2 GiB.
  */
 const PAGE_TABLES = {
   remainderFraction: 1 / 2,
@@ -123,7 +123,7 @@ export class PeerBudgets {
   admit(identity: string, logKind: LogKind, requirements: LogRequirements): LogReservation {
     const [streams, memory, tables] = [this.#streams, this.#memory, this.#pageTables];
     assert(memory.total <= this.memoryBudget.reservedBytes, 'peers are charged more memory than is reserved');
-    assert(tables.total === this.memoryBudget.pageTablesLength, 'the budget and the quotas disagree on page tables');
+    assert(tables.total === this.memoryBudget.pageTablesLength, 'the memory budget and the peer quotas have different page table totals');
     const weight = streamWeight(requirements.termLength);
     const reservation = this.#newReservation(requirements, this.#peerOwner(identity, weight));
     const { reservedBytes, pageTablesLength } = reservation;
@@ -241,7 +241,7 @@ export class PeerBudgets {
     return this.#warnings.consume(identity, this.#nowMs);
   }
 
-  /** Like `mayWarn`, but once a second per session, because resent SETUP frames would exhaust the peer's quota. */
+  /** Like `mayWarn`, but at most once a second per session, so that resent SETUPs don't use up the warning quota. */
   mayWarnOfSetup(identity: string, sessionId: number): boolean {
     const last = this.#lastSetupWarning;
     const nowMs = this.#nowMs;
@@ -271,10 +271,7 @@ export class PeerBudgets {
     return this.#clock.nanoTime() / NS_PER_MS;
   }
 
-  /**
-   * Throws LIMIT_REACHED for a rejection. The error object is reused, because peers retry and capturing a stack is
-   * slow.
-   */
+  /** Throws LIMIT_REACHED if `rejection` is set. Reuses the error, since peers retry and stack capture is slow. */
   #throwIfRejected(rejection: MessageText | undefined): void {
     if (rejection !== undefined) {
       if (this.#lastRejection?.message !== rejection) {

@@ -13,7 +13,7 @@ import { type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
 
-/** A reservation needs only a short lookahead, because the sender wakes the conductor as the stream advances. */
+/** The fraction of recent traffic to reserve ahead. It can be small, because the sender wakes the conductor. */
 const LOOKAHEAD_FRACTION = 1 / 8;
 
 export interface PublicationFlowFields extends PublisherFlowFields {
@@ -104,7 +104,7 @@ export class PublicationFlow extends PublisherFlow {
    * connection.
    */
   private updateMaxSpyPosition(): void {
-    // Cap the spy position at the publisher's sampled position. The next duty cycle picks up any progress beyond that.
+    // Cap the spy position at the last sampled publisher position. The next duty cycle picks up further progress.
     const fastest = Math.min(this.fastest, this.producers.value);
     if (fastest > this.maxSpyPosition) {
       this.maxSpyPosition = fastest;
@@ -124,9 +124,7 @@ export class PublicationFlow extends PublisherFlow {
     return 1;
   }
 
-  /**
-   * Whether everything that the publisher may write in a whole window is zeroed. Terms are zeroed from start to end.
-   */
+  /** Whether the log is zeroed far enough for the publisher to write a full window. Terms are zeroed start to end. */
   private isWindowClean(): boolean {
     const dirtyTerm = Math.floor(this.cleaner.position / this.termLength);
     const gap = Math.floor((this.slowest + this.windowLength) / this.termLength) - dirtyTerm;

@@ -54,9 +54,9 @@ export interface NewImageSpec extends LossPolicy {
   readonly params: SubscriptionParams;
   readonly isSparse: boolean;
   readonly log: MappedLog;
-  /** The image's counters, which are closed with it. */
+  /** The memory reservation of the image's log, which is closed with the image. */
   readonly reservation: LogReservation;
-  /** Releases the image's share of its peer's image quota. Called when the subscriptions no longer poll the image. */
+  /** Stops counting the image against its peer's image quota. Called when subscriptions no longer poll the image. */
   readonly releaseSlot: () => void;
   /** The matching subscriptions, at least one. */
   readonly links: readonly SubscriptionLink[];
@@ -72,7 +72,7 @@ const TRANSITIONS: Transitions<PublicationImageState> = {
   DONE: [],
 };
 
-/** For how many status message intervals the end of stream is announced, because status messages can be lost. */
+/** The number of status message intervals during which end-of-stream is repeated, in case messages are lost. */
 const SM_EOS_MULTIPLE = 5;
 
 export interface PublicationImageFields extends NewImageSpec {
@@ -111,11 +111,11 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly #reservation: LogReservation;
   readonly #releaseSlot: () => void;
   readonly #consumedStepLength: number;
-  /** Detects stuck gaps. Undefined for an unreliable stream, which skips gaps. */
+  /** Detects gaps that retransmits never fill. Undefined for an unreliable stream, which skips gaps. */
   readonly #gapWatch: GapWatch | undefined;
   #timeOfLastStateChangeNs: number;
   #isRebuilding = true;
-  /** The shared state's change number at the time when the next two fields were read. */
+  /** The shared state's change number when `#isDeactivated` and `#isEndOfStream` were last read from it. */
   #receiverChange = NO_CHANGE;
   #isDeactivated = false;
   #isEndOfStream = false;
@@ -332,7 +332,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     receiveEndpoints.closeIfUnused(endpoint);
   }
 
-  /** Whether a newer live image has the same session. If so, that image is responsible for ending the cool-down. */
+  /** Whether another live image has the same session. If so, that image will end the receiver's rejoin cool-down. */
   #isReplaced(): boolean {
     const { endpoint, sessionId, streamId } = this;
     return this.#dependencies.images.items.some(
@@ -362,12 +362,13 @@ export class PublicationImage implements TrackedStream, Subscribable {
 
 /** How long a gap must stay open, while packets keep arriving, before it counts as stuck. */
 const STUCK_GAP_NS = 3_000_000_000;
-/** The inactivity after which a gap does not count as stuck, because total packet loss is a different fault. */
+/** If the sender is silent for this long, a gap does not count as stuck: total packet loss is a different fault. */
 const SENDER_IDLE_NS = 1_500_000_000;
 
 /**
- * Detects a path that drops large datagrams. A gap also stays open if the NAKs do not reach the sender, so the warning
- * needs a reply to a round-trip measurement, which proves that small datagrams pass in both directions.
+ * Detects a network path that drops large datagrams, which leaves a gap that is never filled. Lost NAKs have the same
+ * effect. So this class warns only after a round-trip time probe has succeeded, which proves that small datagrams pass
+ * in both directions.
  */
 class GapWatch {
   readonly #image: PublicationImageFields;
@@ -377,7 +378,7 @@ class GapWatch {
   #lastPacketTimeNs = 0;
   #lastContactNs = 0;
   #stuckAtNs = 0;
-  /** The state's `rttChangeNumber` when `#stuckAtNs` was set. */
+  /** The shared state's `rttChangeNumber` at the time when `#stuckAtNs` was set. */
   #rttChangeNumber = 0;
 
   constructor(image: PublicationImageFields, onError: ErrorHandler) {
@@ -402,7 +403,8 @@ class GapWatch {
       this.#rttChangeNumber = state.rttChangeNumber;
       this.#stuckAtNs = nowNs + PATH_WARNING_INTERVAL_NS;
       const length = this.#missingLength();
-      // The receiver itself discards a datagram that ends too far ahead of the subscribers, or beyond its memory.
+      // Don't blame the network if the receiver itself drops the datagram, which it does if the datagram ends too far
+      // ahead of the subscribers, or beyond the reserved memory.
       const limit = Math.min(flow.maxWritablePosition(), state.reservedPosition || Number.POSITIVE_INFINITY);
       if (length > SMALL_DATAGRAM_BYTES && this.#position + setup.mtuLength <= limit) {
         this.#onError(largeDatagramsWarning(setup, length, endpoint.channel.uri));

@@ -45,7 +45,7 @@ export interface PublicationFields extends PublicationLogStream {
   readonly log: MappedLog;
   /** The slot of the state that is shared with the sender. Absent for IPC. */
   readonly stateIndex?: number;
-  /** The publication's counters, which are closed with it. */
+  /** The memory reservation of the publication's log, which is closed with the publication. */
   readonly reservation: LogReservation;
   /** The publication's counters, which are closed with it. */
   readonly counters: PublisherCounters;
@@ -98,7 +98,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   readonly #memory: LogMemory;
   readonly #reservation: LogReservation;
   #refCount = 0;
-  /** The number of publishers that do not signal their messages. */
+  /** The number of publishers that send no wake-up signal after publishing, such as Java and C clients. */
   #unsignalledCount = 0;
   #isConnected = false;
 
@@ -339,7 +339,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   #discardAhead(start: number, end: number): boolean {
     const isDone = this.flow.discardAhead(this.log, start, end);
-    this.#job.window.signal(); // a publisher may have found the window closed
+    this.#job.window.signal(); // wake any publisher that was back pressured while the pages were released
     return isDone;
   }
 
@@ -383,8 +383,8 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 }
 
 /**
- * Turns a message that a dead publisher left incomplete into padding, to unblock its stream. It runs at each timer
- * tick. @source aeron-driver/IpcPublication (checkForBlockedPublisher)
+ * Unblocks a stream by overwriting a dead publisher's incomplete message with padding. Runs at each timer tick. @source
+ * aeron-driver/IpcPublication (checkForBlockedPublisher)
  */
 class BlockedPublisherCheck {
   readonly #log: MappedLog;
@@ -414,9 +414,9 @@ class BlockedPublisherCheck {
   }
 
   /**
-   * Like `unblockIfStuck`, but for a stream that has no publishers left, so there is no need to wait for the timeout.
-   * The exception is a claim that has moved the tail but has no header yet. Its publisher may have been closed in the
-   * middle of publishing, and is given the timeout to finish.
+   * Like `unblockIfStuck`, but for a stream that has no publishers left, so it does not wait for the timeout. There is
+   * one exception: space that was claimed in the term, but has no frame header yet. Its publisher may have been closed
+   * while publishing, and may still finish the write before the timeout.
    */
   unblockAbandoned(publisherPosition: number, consumerPosition: number, nowNs: number): boolean {
     const { terms, metadata, termLength } = this.#log;

@@ -22,7 +22,7 @@ import type { LogReservation } from './log-reservation.ts';
 import { ReservationLookahead } from './reservation-lookahead.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
-/** The maximum bytes that one update zeroes (about 1 ms), because a consumer can advance half a term at once. */
+/** The maximum bytes zeroed per update (about 1 ms of work). A consumer can advance by half a term at once. */
 const CLEAN_STEP_LENGTH = 4 * 1024 * 1024;
 
 export interface PublisherFlowFields {
@@ -56,7 +56,7 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   /** Whether at least `CLEAN_STEP_LENGTH` bytes remained to be zeroed after the last `cleanBehind`. */
   protected isCleaning = false;
 
-  /** @param lookaheadFraction the part of the recent traffic that is reserved ahead of the publisher. */
+  /** @param lookaheadFraction how much memory to reserve ahead of the publisher, as a fraction of recent traffic. */
   constructor(fields: PublisherFlowFields, lookaheadFraction: number) {
     super();
     const { log, initialTermId, windowLength, publisherPosition, publisherLimit, reservation } = fields;
@@ -122,13 +122,13 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
   setPaused(isPaused: boolean): void {
     this.isPaused = isPaused;
     this.publisherLimit.set(isPaused ? Math.min(this.limit.value, this.producers.value) : this.limit.value);
-    // This is a full barrier, so that the new limit is visible before the publishers' position is read again.
+    // A full memory barrier, so that publishers see the new limit before their position is read again.
     fullFence();
   }
 
   /**
    * @cold Releases pages ahead of the publishers, which are back pressured in the meantime.
-   * @returns false if the publishers have moved since the last sample. Then nothing was done.
+   * @returns false if the publishers have moved since the last sample. No pages are released in that case.
    * @throws AeronError LOG_BUFFER_CORRUPT if a message was written into the range despite the back pressure.
    */
   discardAhead(log: Pick<MappedLog, 'discard' | 'path'>, start: number, end: number): boolean {
@@ -167,7 +167,10 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUsage {
     return hasMoved;
   }
 
-  /** Returns the end of the complete messages after `position` in its term. Used when all subscribers are resting. */
+  /**
+   * Returns where the complete messages after `position` end, within the same term. Used when all subscribers are
+   * untethered and resting.
+   */
   protected skipMessages(position: number): number {
     const offset = position % this.termLength;
     const term = this.terms[indexByPosition(position, this.termLength)] as AtomicBuffer;

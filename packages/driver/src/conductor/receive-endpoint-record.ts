@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The conductor's record of a receive channel endpoint: its subscriptions, images, destinations and counters. The
- * receiver has the sockets: see ReceiveChannelEndpoint in receiver/receive-channel-endpoint.ts. Conductor only.
+ * sockets belong to the receiver: see ReceiveChannelEndpoint in receiver/receive-channel-endpoint.ts. Conductor only.
  */
 import { AeronError, type AtomicCounter, assert, type SocketAddress } from '@aeron/core/internal';
 import type { UdpChannel } from '../channels/udp-channel.ts';
@@ -16,7 +16,7 @@ export class ReceiveEndpointRecord extends EndpointRecord {
   /** The counter that shows the socket's local address. Undefined if only the endpoint's destinations have sockets. */
   readonly localAddress: AtomicCounter | undefined;
   readonly destinations: ReceiveDestination[] = [];
-  /** The current address of the `control` parameter. */
+  /** The address to which the channel's `control` parameter currently resolves. */
   controlAddress: SocketAddress;
   readonly #interests = new Map<string, number>();
   #waitingResponseCount = 0;
@@ -48,10 +48,7 @@ export class ReceiveEndpointRecord extends EndpointRecord {
     });
   }
 
-  /**
-   * Counts a subscription to a stream and session (undefined for all). Returns whether this is the first such
-   * subscription.
-   */
+  /** Counts a subscription to a stream and session (undefined: all sessions). Returns whether it is the first one. */
   addInterest(streamId: number, sessionId: number | undefined): boolean {
     const key = interestKey(streamId, sessionId);
     const count = (this.#interests.get(key) ?? 0) + 1;
@@ -72,7 +69,9 @@ export class ReceiveEndpointRecord extends EndpointRecord {
     return count === 0;
   }
 
-  /** A response subscription keeps the endpoint open while it waits for its session. */
+  /**
+   * Counts a response subscription that does not know its session id yet. Such a subscription keeps the endpoint open.
+   */
   addWaitingResponse(): void {
     this.#waitingResponseCount++;
   }
@@ -138,7 +137,7 @@ export class ReceiveDestination {
     this.#problem = problem;
   }
 
-  /** Frees the counter. A command that still waits for the socket fails. */
+  /** Frees the address counter. If a command is still waiting for the socket to open, that command fails. */
   close(): void {
     this.isClosed = true;
     this.#problem ??= 'the destination was removed';

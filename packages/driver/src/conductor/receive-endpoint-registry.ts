@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's records of receive channel endpoints and their destinations. The receiver's half is
+ * The conductor's records of receive channel endpoints and their destinations. The receiver's counterpart is
  * receiver/receive-channel-endpoints.ts. Conductor only.
  */
 
@@ -30,7 +30,7 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
   /**
    * Asks the receiver to open a socket. Poll the status of the endpoint until it is open.
    *
-   * @param registrationId of the first subscription.
+   * @param registrationId the registration id of the first subscription.
    * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
    */
   open(channel: UdpChannel, registrationId: number): ReceiveEndpointRecord {
@@ -69,7 +69,9 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
     return destination;
   }
 
-  /** Waits until the receiver has closed the socket of the destination. Ignores an unknown destination. */
+  /**
+   * Asks the receiver to close a destination's socket, and waits until it is closed. Ignores an unknown destination.
+   */
   *removeDestination({ endpointId, destinations }: ReceiveEndpointRecord, { canonicalForm }: UdpChannel): Steps {
     const destination = destinations.find(({ channel }) => channel.canonicalForm === canonicalForm);
     if (destination !== undefined) {
@@ -122,8 +124,8 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
   }
 
   /**
-   * Returns the address that decides how exposed the channel is to the network. That is the channel's `endpoint`.
-   * Without an `endpoint` it is the publisher's address, because only the publisher learns the socket's port.
+   * Returns the address by which the channel's network exposure is judged: the channel's `endpoint`. Without an
+   * `endpoint`, it returns the publisher's address, because only the publisher learns the socket's port.
    */
   protected override listeningAddress(channel: UdpChannel): string | undefined {
     if (channel.hasExplicitEndpoint) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tells the receiver which streams of an endpoint have subscriptions. A response subscription counts once its session
- * is known. Conductor only.
+ * Tells the receiver which streams of an endpoint have subscriptions. A response subscription is reported only once its
+ * session id is known. Conductor only.
  *
  * @source aeron-driver/DriverConductor (addNetworkSubscriptionToReceiver, cleanupSubscriptionLink)
  */

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps a log's memory reservation ahead of its publishers. The distance, called the lookahead, follows the publishers'
- * recent traffic, which is counted in periods between timer ticks. So a busy stream has its whole window, and an idle
- * stream reserves little. A publisher must request the memory for a message that is larger than the lookahead.
- * Conductor only.
+ * Keeps a log's memory reservation ahead of its publishers. The distance, called the lookahead, depends on the
+ * publishers' recent traffic, which is measured in periods between timer ticks. So a busy stream has memory for its
+ * entire window, and an idle stream reserves little. A publisher must request the memory for a message that is larger
+ * than the lookahead. Conductor only.
  */
 import {
   computeFragmentedFrameLength,
@@ -15,9 +15,9 @@ import {
 import type { MappedLog } from '../resources/mapped-log.ts';
 import type { LogReservation } from './log-reservation.ts';
 
-/** The publishers of a stream may always be this far ahead of its consumers, regardless of what other streams use. */
+/** A stream's publishers may always be this far ahead of its consumers, however much memory other streams use. */
 const MIN_WINDOW_LENGTH = 64 * 1024;
-/** The minimum period over which traffic is counted. Timer ticks can come earlier than that. */
+/** The minimum period over which traffic is measured. Timer ticks can be more frequent. */
 const MIN_PERIOD_NS = 500_000_000;
 
 /** Returns the minimum lookahead: the minimum window plus one frame. */
@@ -30,7 +30,7 @@ export interface ReservationLookaheadFields {
   readonly log: Pick<MappedLog, 'metadata' | 'termLength'>;
   readonly position: number;
   readonly windowLength: number;
-  /** The part of the recent traffic that is reserved ahead. */
+  /** The lookahead, as a fraction of the bytes published recently. */
   readonly lookaheadFraction: number;
 }
 
@@ -38,24 +38,26 @@ export class ReservationLookahead {
   readonly reservation: LogReservation;
   /** How far the reservation should be ahead of the publishers. */
   length: number;
-  /** The position of the publishers at the start of the previous period. */
+  /** The position of the publishers at the start of the previous measuring period. */
   recentPosition: number;
   readonly minLength: number;
-  /** The publisher limit stays this far below the reservation's end, as any frame may start below the limit. */
+  /**
+   * The publisher limit stays one MTU below the end of the reservation, because a frame may start just below the limit.
+   */
   readonly mtuLength: number;
   /** Whether one message can be larger than the minimum window. */
   readonly hasLongMessages: boolean;
   readonly #sharedReservation: SharedReservation;
   readonly #termLength: number;
-  /** The maximum lookahead, at which no message within the publisher limit needs a memory request. */
+  /** The maximum lookahead. It is large enough that no message within the publisher limit needs a memory request. */
   readonly #maxLength: number;
   readonly #lookaheadFraction: number;
   #periodPosition: number;
   #periodEndNs = Number.NEGATIVE_INFINITY;
-  /** The end of the last message whose memory was reserved on request. */
+  /** The end position of the last message for which a publisher requested memory, and got it. */
   #messageEnd = 0;
   #hasGranted = false;
-  /** The number of consecutive periods that ended with a request that did not fit. */
+  /** The number of consecutive measuring periods that ended with a memory request that could not be granted. */
   #rejectedPeriodCount = 0;
 
   constructor({ reservation, log, position, windowLength, lookaheadFraction }: ReservationLookaheadFields) {
@@ -76,7 +78,7 @@ export class ReservationLookahead {
     this.#publish();
   }
 
-  /** Whether a publisher waits for the memory of a message. */
+  /** Whether a publisher has requested memory for a large message, and is still waiting. */
   get hasRequest(): boolean {
     return this.#sharedReservation.requestedLength > 0;
   }
@@ -118,7 +120,7 @@ export class ReservationLookahead {
     const { reservation } = this;
     const isStuck = published === this.recentPosition && consumed >= reservation.end - this.mtuLength;
     if (reservation.isStarved && isStuck) {
-      // Everything was sent, but no pages are freed: the sender retains the pages for retransmits until the stream
+      // The stream is stuck: all data was sent, but the sender keeps the pages for retransmits until the stream
       // advances.
       reservation.raiseMinimum();
     }
@@ -128,7 +130,7 @@ export class ReservationLookahead {
     const { mustReleasePages } = reservation;
     this.length = mustReleasePages ? this.minLength : this.#lengthAt(published);
     if (mustReleasePages && !this.#hasGranted) {
-      this.#messageEnd = 0; // the publisher had from one tick to the next to write the message
+      this.#messageEnd = 0; // the publisher has had a full period to write the message
     }
     this.#hasGranted = false;
     reservation.shrink(Math.max(published + this.length, this.#messageEnd));

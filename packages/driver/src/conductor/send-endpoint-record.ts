@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's record of a send channel endpoint: its publications, counters and remote address. The sender has the
- * sockets: see SendChannelEndpoint in sender/send-channel-endpoint.ts. Conductor only.
+ * The conductor's record of a send channel endpoint: its publications, counters and remote address. The sockets belong
+ * to the sender: see SendChannelEndpoint in sender/send-channel-endpoint.ts. Conductor only.
  */
 
 import type { AtomicCounter, SocketAddress } from '@aeron/core/internal';
@@ -15,9 +15,9 @@ import type { TrackResource } from './with-cleanup-on-error.ts';
 /** @source aeron-driver/SendChannelEndpoint (reference count, counters) */
 export class SendEndpointRecord extends EndpointRecord {
   readonly localAddress: AtomicCounter;
-  /** The current address of the `endpoint` parameter. */
+  /** The address to which the channel's `endpoint` parameter currently resolves. */
   remoteAddress: SocketAddress;
-  /** The counter of destinations. Only multi-destination channels have one. */
+  /** The counter that shows the number of destinations. Only multi-destination channels have one. */
   readonly destinationCount: AtomicCounter | undefined;
   /** The socket's local port. Undefined until the socket is open. */
   boundPort: number | undefined;
@@ -50,8 +50,8 @@ export class SendEndpointRecord extends EndpointRecord {
   matchesSpyChannel(spied: UdpChannel): boolean {
     const { canonicalForm, hasExplicitControl, localControl, remoteData, security } = this.channel;
     if (security === 'clients' && spied.security !== 'clients') {
-      // An endpoint for clients matches only spies that are also for clients. Otherwise a client could choose its
-      // addresses so that its data ends up in a spy or recording of the members.
+      // An endpoint with the security mode `clients` matches only spies with the same mode. Otherwise a client could
+      // choose its addresses so that its data ends up in a cluster member's spy or recording.
       return false;
     }
     const matchesEphemeralPort =

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's records of send channel endpoints. The sender's half is in sender/sender-commands.ts. Conductor only.
+ * The conductor's records of send channel endpoints. The sender's counterpart is in sender/sender-commands.ts.
+ * Conductor only.
  */
 
 import { throwInvalidUri } from '../channels/control-protocol-error.ts';
@@ -40,7 +41,7 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
   /**
    * Asks the sender to open the sockets. Poll the status of the endpoint until the sockets are open.
    *
-   * @param registrationId of the first publication.
+   * @param registrationId the registration id of the first publication.
    * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
    */
   open(channel: UdpChannel, registrationId: number): SendEndpointRecord {
@@ -68,7 +69,10 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
     }
   }
 
-  /** Changes a destination and waits for the sender, so that the client's next message cannot overtake the change. */
+  /**
+   * Sends a destination change to the sender and waits until it is applied, so that the client's next message is sent
+   * after it.
+   */
   *changeDestinations(command: SenderCommand): Steps {
     this.#pendingChanges++;
     this.dependencies.sender.send(command);
@@ -82,9 +86,9 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
   }
 
   /**
-   * Channels get separate sockets if their security modes or their owner keys differ. The reason is that a client can
-   * name any address for its replies. Cluster members must still be able to publish to that address, and to respond to
-   * another client there.
+   * Channels get separate sockets if their security modes or their owner keys differ. A client can name any address for
+   * its replies, and must not be able to claim that address: cluster members must still be able to publish to it, and
+   * to respond to another client there.
    */
   protected override needsOwnSocket(channel: UdpChannel, existing: UdpChannel): boolean {
     const { config } = this.dependencies;

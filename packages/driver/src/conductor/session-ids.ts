@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The session ids in use, by stream and channel, and the choice of new ones. Conductor only.
+ * Tracks the session ids in use, by stream and channel, and allocates new ones. Conductor only.
  *
  * New ids count upwards from a random start, so that a restarted driver rarely reuses ids. They skip the range that is
  * reserved for ids in URIs (properties aeron.publication.reserved.session.id.low and .high).
@@ -15,7 +15,7 @@ export interface ReservedSessionIds {
 /** @source aeron-driver/DriverConductor */
 export class SessionIds {
   readonly #reservedIds: ReservedSessionIds;
-  /** By `streamId:sessionId`: the canonical channels on which the session is active. */
+  /** Maps `streamId:sessionId` to the canonical channels on which that session is active. */
   readonly #activeIds = new Map<string, Set<string>>();
   #nextSessionId: number;
 

@@ -12,7 +12,7 @@ import {
 } from '@aeron/core/internal';
 
 /**
- * How long a stall must last before a warning. The time exceeds the liveness timeouts, so that a dead client is
+ * How long a stall must last before a warning is logged. This exceeds the liveness timeouts, so that a dead client is
  * reported as dead and not as stalled.
  */
 const STALL_WARNING_NS = 30e9;
@@ -20,7 +20,7 @@ const STALL_WARNING_NS = 30e9;
 interface Stall {
   readonly position: number;
   readonly sinceNs: number;
-  /** Logs the end of the stall. This function is set once the stall was logged. */
+  /** Logs that the stall has ended. Undefined until the stall itself has been logged. */
   logEnd?: () => void;
 }
 
@@ -41,7 +41,7 @@ export class StalledSubscribers {
     if (position > limitPosition) {
       this.remove(counter);
     } else if (stall?.logEnd !== undefined) {
-      // The stall was already logged, and a little progress does not end the stall.
+      // The stall was already logged. It ends only when the subscriber passes `limitPosition`.
     } else if (stall?.position !== position) {
       this.#stalls.set(counter, { position, sinceNs: nowNs });
     } else if (nowNs - stall.sinceNs >= STALL_WARNING_NS) {

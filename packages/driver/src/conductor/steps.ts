@@ -12,7 +12,7 @@
 import type { NativeRequest } from '../resources/native-resource-proxy.ts';
 
 /**
- * Yielded while a command waits for a name lookup. The command has changed nothing yet, so other commands may overtake
+ * Yielded while a command waits for a host name lookup. It has changed nothing yet, so later commands may run before
  * it.
  */
 export const AWAITS_LOOKUP = 'awaits-name';
@@ -28,7 +28,7 @@ export function hasHostName(channel: string): boolean {
 }
 
 /**
- * Waits for a channel's addresses. A command must call this function before changing anything. @throws
+ * Waits until a channel's addresses are resolved. A command must call this before it changes any state. @throws
  * ControlProtocolError.
  */
 export function awaitAddresses<Result>(channel: string, request: NativeRequest<Result>): Steps<Result> {
@@ -74,7 +74,7 @@ export interface AddSubscriptionRequest {
   readonly channel: string;
 }
 
-/** A destination of an existing publication or subscription. */
+/** A request to add or remove a destination of an existing publication or subscription. */
 export interface DestinationRequest {
   readonly correlationId: number;
   /** The registration id of the publication or subscription. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Client commands on existing publications, subscriptions and images of any medium. */
+/** Handles client commands for existing publications, subscriptions and images, both UDP and IPC. */
 
 import {
   ErrorCode,
@@ -88,7 +88,10 @@ export function removeLocalDestination(
   }
 }
 
-/** Ends the stream for this image. The position is ignored. @source aeron-driver/DriverConductor (onRejectImage) */
+/**
+ * Rejects an image, which ends its stream. The command's position field is ignored. @source
+ * aeron-driver/DriverConductor (onRejectImage)
+ */
 export function rejectImage(
   { correlationId, imageCorrelationId, reason }: RejectImageFlyweight,
   dependencies: ConductorDependencies,
@@ -118,7 +121,7 @@ function unknownSubscription(registrationId: number): ControlProtocolError {
   return new ControlProtocolError(ErrorCode.UNKNOWN_SUBSCRIPTION, `unknown subscription: ${registrationId}`);
 }
 
-/** A new subscription, or a destination of an existing one. */
+/** A request to add a subscription, or to add a destination to an existing subscription. */
 type Request = AddSubscriptionRequest | DestinationRequest;
 
 /** @source aeron-driver/DriverConductor (onAddIpcSubscription, onAddRcvIpcDestination) */

@@ -14,7 +14,7 @@ export interface StreamDependencies extends BaseDependencies {
   readonly sessionIds: SessionIds;
 }
 
-// All publications of one medium, or all images. Conductor only.
+// A list of all IPC publications, all network publications, or all images. Conductor only.
 
 export class StreamList<
   Stream extends ManagedResource & { readonly registrationId: number },

@@ -10,16 +10,16 @@ import type { AtomicBuffer, CycleTime, Job, WaitQueue } from '@aeron/core/intern
 import { type BaseDependencies, ConductorStage } from './base-dependencies.ts';
 
 /**
- * When a client sends no wake-up signals, the conductor polls all streams in every pass, up to this number of streams.
- * With more streams, an idle stream is polled only every `IDLE_POLL_INTERVAL_NS`.
+ * While any client sends no wake-up signals, the conductor polls every stream in every duty cycle, if there are at most
+ * this many streams. With more streams, an idle stream is polled only every `IDLE_POLL_INTERVAL_NS`.
  */
 export const POLL_ALL_MAX_STREAMS = 64;
 /** Number of updates without progress after which a stream is idle. */
 export const POLLS_UNTIL_IDLE = 128;
 export const IDLE_POLL_INTERVAL_NS = 4_000_000;
 /**
- * The refresh interval for an IPC stream's counters, which can advance without a wake-up. With many streams, only the
- * timer tick refreshes them.
+ * The refresh interval for the counters of an IPC stream, which can advance without waking the conductor. Above
+ * `POLL_ALL_MAX_STREAMS` streams, only the timer tick refreshes them.
  */
 const REFRESH_INTERVAL_NS = 100_000_000;
 /** How often an image is updated while it has a gap and its sender is idle. */
@@ -27,13 +27,13 @@ const GAP_INTERVAL_NS = 10_000_000;
 
 /** A publication or an image. */
 export interface TrackedStream {
-  /** Slot of the state that is shared with sender or receiver; -1 for IPC. */
+  /** The index of the stream's slot in the state that is shared with the sender or the receiver. -1 for IPC. */
   readonly stateIndex: number;
   /** Whether the last update found progress. */
   readonly hasMoved: boolean;
-  /** Whether the stream must be polled, because it may soon have work that nothing will signal. */
+  /** Whether the stream must be polled, because it may soon have work that does not wake the conductor. */
   readonly needsPolling: boolean;
-  /** Whether data is missing. */
+  /** Whether the image has a gap in its received data. */
   readonly hasGap?: boolean;
   /** Updates flow control. @returns the amount of work done. */
   track(now: CycleTime): number;
@@ -56,8 +56,8 @@ export class StreamJob {
     this.window = logWaitQueue(resources.wakeFile, metadata, 'window');
     this.data.isAlwaysSignalled = true;
     this.window.isAlwaysSignalled = true;
-    // Declare that subscribers signal their progress. Some clients do not, but that is harmless, because the conductor
-    // polls while such a client is connected.
+    // Declare that subscribers always signal their progress. That is false for some clients, but harmless, because the
+    // conductor polls while such a client is connected.
     consumed.isAlwaysSignalled = true;
     this.#stream = stream;
     this.#dependencies = dependencies;

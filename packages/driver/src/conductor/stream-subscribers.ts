@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Holds the subscribers of one stream and their position counters. It also tracks the untethered subscribers, which the
- * stream may leave behind. Conductor only.
+ * Holds the subscribers of one stream and their position counters. It also tracks the untethered subscribers, which
+ * lose their image if they fall behind. Conductor only.
  */
 
 import { type AtomicCounter, type MessageText, StateMachine, type Transitions, withFields } from '@aeron/core/internal';
@@ -20,11 +20,11 @@ export class StreamSubscribers {
   readonly #dependencies: StreamDependencies;
   readonly #timeouts: UntetheredTimeouts;
   readonly #untetheredSubscriptions: UntetheredSubscriptions<SubscriptionLink, AtomicCounter>;
-  /** Includes resting subscribers, which flow control ignores. */
+  /** The subscription of each position counter. Includes resting subscribers, which flow control ignores. */
   readonly #positions = new Map<AtomicCounter, SubscriptionLink>();
   readonly #stalledSubscribers: StalledSubscribers;
 
-  /** @param timeouts the defaults for untethered subscriptions whose URI sets none. */
+  /** @param timeouts the default timeouts for untethered subscriptions whose URI does not set them. */
   constructor(
     stream: Subscribable,
     flow: SubscribedFlow,
@@ -86,7 +86,7 @@ export class StreamSubscribers {
 
   /**
    * Times out slow untethered subscribers. Lag is measured from the fastest subscriber. If all subscribers are
-   * untethered, lag is measured from the end of the stream, so that they can't block the stream by all being slow.
+   * untethered, lag is measured from the end of the stream, so that they time out even if they are all equally slow.
    */
   #checkUntethered(nowNs: number): void {
     if (this.#untetheredSubscriptions.count === 0) {
@@ -98,7 +98,7 @@ export class StreamSubscribers {
     this.#dependencies.tickWithin(this.#untetheredSubscriptions.checkIntervalNs);
   }
 
-  /** Replaces `checkSlow` while the stream drains. */
+  /** Called instead of `checkSlow` while the stream drains. */
   checkUntetheredDraining(nowNs: number): void {
     this.#untetheredSubscriptions.checkDraining(nowNs);
   }
@@ -179,7 +179,7 @@ interface Untethered<L, P> {
   timeOfLastUpdateNs: number;
 }
 
-/** How many checks run within one timeout. A subscription leaves its state at the first check after the timeout. */
+/** The number of checks per timeout period. A subscription changes state at the first check after its timeout. */
 const CHECKS_PER_TIMEOUT = 4;
 
 export class UntetheredSubscriptions<L extends UntetheredLink, P extends UntetheredPosition> {

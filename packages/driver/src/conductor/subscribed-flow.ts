@@ -12,19 +12,19 @@ import { type AtomicCounter, Int64Cell } from '@aeron/core/internal';
 
 /** @source aeron-driver/Subscribable */
 export abstract class SubscribedFlow {
-  /** Output of the last update: whether anything moved. */
+  /** Whether any position changed in the last update. */
   hasMoved = true;
   /** How far the stream may be ahead of its slowest subscriber. */
   abstract readonly windowLength: number;
   /**
    * The position of the slowest subscriber, as input and output of `scanSubscribers`. It is a field rather than a
-   * parameter, because passing numbers of this size to a function can allocate.
+   * parameter, because V8 can allocate when a large number is passed to a function.
    */
   protected slowest = 0;
   /** The position of the fastest subscriber, as input and output of `scanSubscribers`. */
   protected fastest = 0;
   private positions: AtomicCounter[] = [];
-  /** The last seen value of each position. */
+  /** The last value that was read from each position counter. */
   private lastPositions: Int64Cell[] = [];
 
   /** The furthest position of any consumer. */
@@ -33,10 +33,10 @@ export abstract class SubscribedFlow {
   /** The end of the data that is available to the subscribers. */
   abstract get endPosition(): number;
 
-  /** Where a new subscriber starts. */
+  /** The position at which a new subscriber starts. */
   abstract joinPosition(): number;
 
-  /** The part of the window for which there is memory. A subscriber that is this far behind blocks the stream. */
+  /** The part of the window for which memory is reserved. A subscriber that is this far behind blocks the stream. */
   get usableWindowLength(): number {
     return this.windowLength;
   }

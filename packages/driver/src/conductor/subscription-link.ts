@@ -21,7 +21,7 @@ export interface Subscribable {
   /** Address of the publisher as clients see it. */
   readonly sourceIdentity: string;
   readonly log: { readonly path: string };
-  /** Where a new subscriber starts. */
+  /** The position at which a new subscriber starts. */
   readonly joinPosition: number;
   readonly isAcceptingSubscriptions: boolean;
   /** Whether the subscription matches the channel, the stream id and the session id. */
@@ -40,7 +40,7 @@ export interface SubscriptionLinkFields {
   readonly channel: string;
   readonly client: AeronClient;
   readonly params: SubscriptionParams;
-  /** Only for network subscriptions. */
+  /** The receive endpoint. Set only for network subscriptions. */
   readonly endpoint?: ReceiveEndpointRecord;
   /** The channel of the publications that a spy reads. It is set only for spies. */
   readonly spiedChannel?: UdpChannel;
@@ -62,8 +62,8 @@ export class SubscriptionLink implements ManagedResource {
   readonly #events: DriverEvents;
   readonly #positions = new Map<Subscribable, AtomicCounter>();
   /**
-   * The session that the subscription reads. Undefined means any session, except for a response subscription, where
-   * undefined means that the session is not known yet.
+   * The session that the subscription reads. Undefined means any session. For a response subscription, undefined
+   * instead means that the session is not known yet.
    */
   #sessionId: number | undefined;
 
@@ -98,7 +98,10 @@ export class SubscriptionLink implements ManagedResource {
     this.#sessionId = sessionId;
   }
 
-  /** Whether the subscription reads this session. A response subscription reads none until `bindSession`. */
+  /**
+   * Whether the subscription reads this session. A response subscription matches no session until `bindSession` is
+   * called.
+   */
   matchesSession(sessionId: number): boolean {
     return this.#sessionId === undefined ? !this.params.isResponse : this.#sessionId === sessionId;
   }
@@ -137,7 +140,7 @@ export class SubscriptionLink implements ManagedResource {
     this.#positions.set(subscribable, position);
   }
 
-  /** Removes the stream. The stream itself closes the position counter. */
+  /** Unlinks the stream from this subscription. The stream is responsible for closing the position counter. */
   unlink(subscribable: Subscribable): void {
     this.#positions.delete(subscribable);
   }

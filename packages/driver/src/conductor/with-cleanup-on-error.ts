@@ -29,7 +29,7 @@ export function withCleanupOnError<T>(create: (track: TrackResource) => T): T {
   }
 }
 
-/** Closes all resources, even if one of them fails. */
+/** Closes all resources, even if closing one of them throws. */
 export function closeEach(resources: readonly { close(): void }[], onError: ErrorHandler): void {
   for (const resource of resources) {
     try {

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings that the driver corrects with a warning instead of refusing to start, as Java Aeron does. Pure. */
+/**
+ * Corrects some invalid settings with a warning, so that the driver still starts. Java Aeron does the same. Pure
+ * functions.
+ */
 import { ignoredSettingNotices } from '@aeron/core/internal';
 import { hostAndPortProblem } from './checks.ts';
 import { type DriverConfig, driverSettings } from './driver-config.ts';
 
-/** Pairs each loss rate with the setting that must be `debug` for the rate to take effect. */
+/** Pairs each simulated loss rate with the setting that must be `debug` for that rate to take effect. */
 const LOSS_RATES = [
   ['debugSendDataLossRate', 'sendChannelEndpointSupplier'],
   ['debugSendControlLossRate', 'sendChannelEndpointSupplier'],
@@ -12,7 +15,7 @@ const LOSS_RATES = [
   ['debugReceiveControlLossRate', 'receiveChannelEndpointSupplier'],
 ] as const;
 
-/** Pairs the setting that holds an interceptor's arguments with that interceptor's name. */
+/** Pairs each loss interceptor's arguments setting with the name of the interceptor. */
 const LOSS_ARGUMENTS = [
   ['lossArgs', 'loss'],
   ['fixedLossArgs', 'fixed-loss'],
@@ -38,7 +41,9 @@ export function adjustSettings(config: DriverConfig): AdjustedConfig {
   return { config: Object.freeze({ ...config, resolverBootstrapNeighbor }), warnings };
 }
 
-/** Warns of loss settings that have no effect. Otherwise a loss test would pass without testing anything. */
+/**
+ * Warns about simulated loss settings that have no effect. Otherwise a loss test would pass without testing anything.
+ */
 function unusedLossWarnings(config: DriverConfig): string[] {
   const { rows } = driverSettings;
   const interceptors = [...config.incomingInterceptors, ...config.outgoingInterceptors];

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The settings of sender and receiver. The settings tables describe them. Pure. */
+/**
+ * Extracts the settings that the sender and the receiver need. The settings tables document each one. Pure functions.
+ */
 
 import { parsePortRange } from '../channels/wildcard-port-manager.ts';
 import type { DriverConfig } from './driver-config.ts';

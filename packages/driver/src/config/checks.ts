@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Checks for single settings. Each returns an error message, or undefined. Pure. */
+/**
+ * Validators for individual settings. Each returns an error message, or undefined if the value is valid. Pure
+ * functions.
+ */
 
 import { ParameterProblem, URI_PARAMETERS } from '@aeron/codecs/internal';
 import { formatSize, INT32_MAX, isPowerOfTwo, PORT_MAX } from '@aeron/core/internal';
 
-/**
- * The name and the limits of the URI parameter that overrides a setting. They are defined in the table of URI
- * parameters.
- */
+/** Returns the name and the bounds of the URI parameter that overrides an integer setting, from `URI_PARAMETERS`. */
 export function integerParameter(key: 'maxResend' | 'ttl') {
   const { name, kind } = URI_PARAMETERS[key];
   const { min = 0, max = INT32_MAX } = kind.bounds ?? {};

@@ -28,7 +28,7 @@ export const directorySettings = settingsTable(
     dirWarnIfExists: boolean({
       property: 'aeron.dir.warn.if.exists',
       default: false,
-      doc: 'Prints a warning to stderr if the directory exists at startup, with the age of its heartbeat.',
+      doc: 'Prints a warning to stderr if the directory already exists at startup. The warning includes the age of the last driver heartbeat.',
     }),
     dirDeleteOnStart: boolean({
       property: 'aeron.dir.delete.on.start',
@@ -59,7 +59,7 @@ export const directorySettings = settingsTable(
     fallbackLogger: choice(['stderr', 'stdout', 'no_op'], {
       property: 'aeron.fallback.logger',
       default: 'stderr',
-      doc: 'With `no_op`, errors are dropped if the error log is full. Otherwise they are logged.',
+      doc: 'What happens to errors while the error log is full: `no_op` drops them, and the other values log them.',
     }),
     mappingProvider: choice(['auto', 'koffi', 'mmap-io'], {
       property: 'aeron.mapping.provider',
@@ -113,7 +113,7 @@ export const cncSettings = settingsTable(
       min: '1m',
       max: '500m',
       check: (length) => (length % 128 === 0 ? undefined : 'must be a multiple of 128, the length of a counter'),
-      doc: 'Length of the counter values buffer. Each counter uses 128 bytes, and four times as much for its metadata.',
+      doc: 'Length of the counter values buffer. Each counter uses 128 bytes in this buffer, and another 512 bytes for its metadata.',
     }),
     errorBufferLength: size({
       property: 'aeron.error.buffer.length',
@@ -122,7 +122,7 @@ export const cncSettings = settingsTable(
       min: '4m',
       max: String(INT32_MAX),
       check: (length) => (length % 8 === 0 ? undefined : 'must be a multiple of 8'),
-      doc: 'Length of the distinct error log.',
+      doc: 'Length of the error log, which stores each distinct error once.',
     }),
     lossReportBufferLength: size({
       property: 'aeron.loss.report.buffer.length',
@@ -144,12 +144,12 @@ export const cncSettings = settingsTable(
       min: '4k',
       max: '1g',
       check: powerOfTwo,
-      doc: 'Page size. File lengths are multiples of it.',
+      doc: 'Page size. The lengths of the driver files are rounded up to a multiple of this size.',
     }),
     performStorageChecks: boolean({
       property: 'aeron.perform.storage.checks',
       default: true,
-      doc: 'Keeps the log buffers within the free space of the file system and within a memory limit. Otherwise, a process crashes when it writes to a sparse log buffer and no space is left.',
+      doc: 'Keeps the log buffers within the free space of the file system and within a memory limit. If this is disabled, a process crashes when it writes to a sparse log buffer and no space is left.',
     }),
     lowStorageWarningThreshold: size({
       property: 'aeron.low.file.store.warning.threshold',

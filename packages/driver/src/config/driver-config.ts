@@ -56,7 +56,7 @@ export const driverSettings = joinSettings(
   ignoredSettings,
 );
 
-/** Settings as users write them. Each one also has the property and the environment variable of Java Aeron. */
+/** Settings as users write them. Each can also be set through its Java Aeron property or environment variable. */
 export type DriverOptions = SettingsOptions<typeof driverSettings>;
 
 type Resolved = SettingsConfig<typeof driverSettings>;
@@ -69,7 +69,7 @@ export type DriverConfig = {
   readonly peerSparseFile: boolean;
 };
 
-/** A counter has 512 bytes of metadata and 128 bytes for its value. */
+/** The ratio of a counter's metadata length (512 bytes) to its value length (128 bytes). */
 const COUNTERS_METADATA_FACTOR = 4;
 
 type CncKeys = 'conductorBufferLength' | 'toClientsBufferLength' | 'counterValuesBufferLength' | 'errorBufferLength';
@@ -85,7 +85,7 @@ export function cncLengths(config: Pick<DriverConfig, CncKeys>): CncBufferLength
   };
 }
 
-/** Length of the command-and-control file, bytes. */
+/** The length of the command-and-control (CnC) file in bytes. */
 export function cncFileLength(config: Pick<DriverConfig, CncKeys | 'filePageSize'>): number {
   return computeCncFileLength(cncLengths(config), config.filePageSize);
 }
@@ -94,7 +94,7 @@ export function pageAligned(length: number, pageSize: number): number {
   return Math.ceil(length / pageSize) * pageSize;
 }
 
-/** Rules between settings. Each returns an error message, or undefined. */
+/** Validation rules that involve several settings. Each returns an error message, or undefined. */
 const DRIVER_RULES: readonly SettingsRule<Resolved>[] = [
   [
     'unblock timeout and client liveness timeout',
@@ -171,21 +171,21 @@ function reservedSessionIds(config: Resolved): string | undefined {
     return `low=${low} must not be greater than high=${high}`;
   }
   return high - low > INT32_MAX
-    ? `the range from low=${low} to high=${high} leaves too few session ids, reserve less than half of all`
+    ? `the range from low=${low} to high=${high} leaves too few session ids: reserve less than half of the int32 range`
     : undefined;
 }
 
 function fitsInt32(length: number): string | undefined {
   return length <= INT32_MAX
     ? undefined
-    : `${formatSize(length)} must be at most ${INT32_MAX} bytes, reduce its buffers`;
+    : `${formatSize(length)} must be at most ${INT32_MAX} bytes: reduce the buffer lengths`;
 }
 
 function settingName(key: keyof Resolved): string {
   return driverSettings.rows[key].property ?? key;
 }
 
-// The platform facts that scale the defaults on a small file system, such as a container's 64 MiB `/dev/shm`.
+// The platform information needed to reduce the defaults for a small file system, such as a 64 MiB `/dev/shm`.
 
 interface ScalingPlatform {
   readonly host: Pick<Host, 'canFreePages'>;
@@ -204,8 +204,8 @@ interface ScaledDefault {
 }
 
 /**
- * Each default is capped at one of these fractions of the available memory. About three fast streams then fit. At 768
- * MiB, no cap applies.
+ * The defaults are capped at these fractions of the available memory, so that about three high-throughput streams fit.
+ * From 768 MiB upwards, the caps have no effect.
  */
 const TERM_FRACTION = 1 / 12;
 const COUNTER_VALUES_FRACTION = 1 / 96;
@@ -215,8 +215,8 @@ const MIN_COUNTER_VALUES_LENGTH = 2 ** 20;
 const KIB = 1024;
 
 /**
- * Returns the defaults that must be reduced for the available space. These defaults grow monotonically with the space.
- * The counter buffer grows in small steps, because a jump in the CnC file's size would leave less memory for logs.
+ * Returns the defaults that must be reduced to fit the available space. More space never gives a smaller default. The
+ * counter buffer grows in small steps, because a jump in the CnC file's size would leave less memory for logs.
  */
 function scaledDefaults({ host, files }: ScalingPlatform, directory: string, isSparse: boolean): ScaledDefault[] {
   const space = allowedSpace(files, directory);
@@ -239,7 +239,7 @@ function scaledDefaults({ host, files }: ScalingPlatform, directory: string, isS
   return wholeTermLength === undefined ? reduced : [...reduced, { key: 'termBufferSparseFile', value: false }];
 }
 
-/** The value as a user would write it. */
+/** Formats the value in the syntax of the settings, such as `16m`. */
 function valueText({ value }: ScaledDefault): string {
   return typeof value === 'number' ? formatSize(value) : String(value);
 }

@@ -4,31 +4,31 @@
  */
 import { ignored, settingsTable, text } from '@aeron/core/internal';
 
-const NO_PINNING = 'Node cannot pin threads to cores; taskset pins the process';
-const NO_C_CODE = 'aeron.driver.suppliers.module loads such code';
+const NO_PINNING = 'Node cannot pin threads to cores; use taskset to pin the process';
+const NO_C_CODE = 'aeron.driver.suppliers.module is the way to load custom code';
 const NO_BINDINGS = 'aeron.driver.datagram.transport selects the transport';
-const NO_EXECUTOR = 'the native-resource agent does that work';
+const NO_EXECUTOR = 'the native-resource agent runs the slow tasks';
 const ONLY_JVM = 'it applies only to a JVM';
 
 export const ignoredSettings = settingsTable(
   {
     conductorCpuAffinity: ignored(
-      text({ property: 'aeron.conductor.cpu.affinity', doc: 'Core of the conductor.' }),
+      text({ property: 'aeron.conductor.cpu.affinity', doc: 'CPU core to which the conductor is pinned.' }),
       NO_PINNING,
       '-1',
     ),
     senderCpuAffinity: ignored(
-      text({ property: 'aeron.sender.cpu.affinity', doc: 'Core of the sender.' }),
+      text({ property: 'aeron.sender.cpu.affinity', doc: 'CPU core to which the sender is pinned.' }),
       NO_PINNING,
       '-1',
     ),
     receiverCpuAffinity: ignored(
-      text({ property: 'aeron.receiver.cpu.affinity', doc: 'Core of the receiver.' }),
+      text({ property: 'aeron.receiver.cpu.affinity', doc: 'CPU core to which the receiver is pinned.' }),
       NO_PINNING,
       '-1',
     ),
     nativeResourceAgentCpuAffinity: ignored(
-      text({ property: 'aeron.driver.native.resource.agent.cpu.affinity', doc: 'Core of the native-resource agent.' }),
+      text({ property: 'aeron.driver.native.resource.agent.cpu.affinity', doc: 'CPU core of the native-resource agent.' }),
       NO_PINNING,
       '-1',
     ),
@@ -47,18 +47,18 @@ export const ignoredSettings = settingsTable(
       NO_C_CODE,
     ),
     agentOnStartFunction: ignored(
-      text({ property: 'aeron.agent.on.start.function', doc: 'C function for new threads.' }),
+      text({ property: 'aeron.agent.on.start.function', doc: 'C function called when a thread starts.' }),
       NO_C_CODE,
     ),
     transportBindingsMedia: ignored(
-      text({ property: 'aeron.udp.channel.transport.bindings.media', doc: 'C transport of channels.' }),
+      text({ property: 'aeron.udp.channel.transport.bindings.media', doc: 'UDP implementation that the C driver uses for channels.' }),
       NO_BINDINGS,
       'default',
     ),
     conductorTransportBindingsMedia: ignored(
       text({
         property: 'aeron.conductor.udp.channel.transport.bindings.media',
-        doc: 'C transport of the name resolver.',
+        doc: 'UDP implementation that the C driver uses for its name resolver.',
       }),
       NO_BINDINGS,
       'default',
@@ -69,7 +69,7 @@ export const ignoredSettings = settingsTable(
     ),
     csvLookupTableArgs: ignored(
       text({ property: 'aeron.name.resolver.csv.lookup.table.args', doc: 'Name lookup table.' }),
-      'aeron.name.resolver.init.args holds the table',
+      'the name lookup table is set in aeron.name.resolver.init.args',
     ),
     asyncExecutorEnabled: ignored(
       text({ property: 'aeron.driver.async.executor.enabled', doc: 'Enables the executor of slow tasks.' }),

@@ -56,11 +56,11 @@ export const lossSettings = settingsTable(
   'Simulated loss',
 );
 
-// Creates the loss generators that the settings configure: random loss of the debug endpoints, and the interceptors of
-// a list. Each endpoint has its own generators, so that the streams of one endpoint do not affect the losses of
+// Creates the loss generators that the settings configure: the random loss of debug endpoints, and the listed
+// interceptors. Each endpoint has its own generators, so that the streams of one endpoint do not affect the losses of
 // another.
 //
-//     sender:    data out, control in          receiver:  data in, control out
+// sender: data out, control in receiver: data in, control out
 //
 // @source aeron-driver/ext.DebugSendChannelEndpoint, aeron-driver/ext.DebugReceiveChannelEndpoint
 
@@ -76,7 +76,7 @@ export type EndpointLossSupplier = () => EndpointLoss;
 
 type RandomInt32 = () => number;
 
-/** Returns the loss supplier for this kind of endpoint, if loss is configured. @throws ConfigurationError. */
+/** Returns the loss supplier for send endpoints, if loss is configured. @throws ConfigurationError. */
 export function sendEndpointLoss(config: LossConfig, randomInt32: RandomInt32): EndpointLossSupplier | undefined {
   const isDebug = config.sendChannelEndpointSupplier === 'debug';
   const { outgoingInterceptors, incomingInterceptors } = config;
@@ -88,7 +88,7 @@ export function sendEndpointLoss(config: LossConfig, randomInt32: RandomInt32): 
   );
 }
 
-/** Returns the loss supplier for this kind of endpoint, if loss is configured. @throws ConfigurationError. */
+/** Returns the loss supplier for receive endpoints, if loss is configured. @throws ConfigurationError. */
 export function receiveEndpointLoss(config: LossConfig, randomInt32: RandomInt32): EndpointLossSupplier | undefined {
   const isDebug = config.receiveChannelEndpointSupplier === 'debug';
   const { outgoingInterceptors, incomingInterceptors } = config;
@@ -111,7 +111,7 @@ export function lossProblem(config: LossConfig): string | undefined {
   }
 }
 
-/** The configured loss of one direction. */
+/** The simulated loss in one direction: incoming or outgoing. */
 interface Direction {
   readonly names: readonly string[];
   /** Loss rate of the debug endpoint. */
@@ -211,7 +211,7 @@ class MaskedLossGenerator implements LossGenerator {
   }
 }
 
-/** Reads `key=value|key=value`; the mask is hexadecimal. */
+/** Parses `key=value|key=value`. The value of `recv-msg-mask` is hexadecimal. */
 function parseArgs(name: string, text: string | undefined, keys: readonly string[]): ReadonlyMap<string, number> {
   const values = new Map<string, number>();
   for (const pair of (text ?? '').split('|').filter((part) => part !== '')) {

@@ -46,14 +46,14 @@ export const namingSettings = settingsTable(
       isClamped: true,
       default: '1s',
       min: '1ms',
-      doc: 'Interval at which the driver sends its own name.',
+      doc: 'Interval at which the driver announces its own name to neighbor drivers.',
     }),
     resolverNeighborResolutionIntervalNs: duration({
       property: 'aeron.driver.resolver.neighbor.resolution.interval',
       isClamped: true,
       default: '2s',
       min: '1ms',
-      doc: 'Interval at which the driver sends the names of other drivers.',
+      doc: 'Interval at which the driver forwards the names of other drivers to its neighbors.',
     }),
     resolverBootstrapNeighborResolutionIntervalNs: duration({
       property: 'aeron.driver.resolver.bootstrap.neighbor.resolution.interval',

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Rules between network settings, and values that depend on several settings. Pure. */
+/** Validation rules for network settings, and values that are derived from several settings. Pure functions. */
 import { formatDurationNs, formatSize, type SettingsConfig, type SettingsRule } from '@aeron/core/internal';
 import type { namingSettings } from './naming-settings.ts';
 import type { publicationSettings } from './publication-settings.ts';
@@ -28,7 +28,7 @@ export function nameResolverKind({
   return nameResolverSupplier === 'default' && resolverInterface !== undefined ? 'driver' : nameResolverSupplier;
 }
 
-/** The group tag in status messages. */
+/** Returns the group tag that this driver's receivers send in status messages. */
 export function receiverGroupTag(config: SubscriptionConfig): bigint | undefined {
   return config.receiverGroupTag ?? tagFromBytes(config.applicationSpecificFeedback);
 }

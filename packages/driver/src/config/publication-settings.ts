@@ -62,12 +62,12 @@ export const publicationSettings = settingsTable(
       property: 'aeron.publication.linger.timeout',
       uriParameter: 'linger',
       default: '5s',
-      doc: 'Time for which a closed publication can retransmit data after all of it was sent.',
+      doc: 'How long a closed publication still serves retransmits after it has sent all its data.',
     }),
     closeTimeoutNs: duration({
       property: 'aeron.driver.close.timeout',
       default: '3s',
-      doc: 'Timeout in `close` for published messages to reach receivers and be read by local subscribers. It covers only Node clients, not Java or C clients. `close` does not wait in INVOKER mode.',
+      doc: 'How long `close` waits for published messages to reach receivers and be read by local subscribers. It waits only for Node clients, not for Java or C clients. `close` does not wait in INVOKER mode.',
     }),
     publicationUnblockTimeoutNs: duration({
       property: 'aeron.publication.unblock.timeout',
@@ -105,7 +105,7 @@ export const publicationSettings = settingsTable(
       isClamped: true,
       ...integerParameter('maxResend'),
       default: 16,
-      doc: 'Maximum number of concurrent retransmits of a publication to a group.',
+      doc: 'Maximum number of concurrent retransmits of a multicast or multi-destination publication.',
     }),
     retransmitUnicastDelayNs: duration({
       property: 'aeron.retransmit.unicast.delay',

@@ -14,7 +14,7 @@ import {
   text,
 } from '@aeron/core/internal';
 
-// Settings for transport security. They name files, so that printed settings contain no key.
+// Settings for transport security. They hold file paths instead of keys, so printing them leaks no key.
 
 export const securitySettings = settingsTable(
   {
@@ -32,17 +32,17 @@ export const securitySettings = settingsTable(
       property: 'aeron.security.required',
       isBasic: true,
       default: false,
-      doc: 'If true, the driver refuses to listen unencrypted on any address except loopback, even for channels with `security=off`. If false, the driver only warns, and only about public and wildcard addresses.',
+      doc: 'If true, the driver refuses to listen unencrypted on any address except loopback, even for channels with `security=off`. If false, the driver logs a warning when it listens unencrypted on a public or wildcard address.',
     }),
     securityPublishedPorts: list({
       property: 'aeron.security.published.ports',
       default: '',
-      doc: 'Ports that are translated by NAT, each as `outside:inside`, such as `40123:20121`. Without this, a driver with keys rejects handshakes that were sent to another port.',
+      doc: 'Ports that are translated by NAT, each as `outside:inside`, such as `40123:20121`. Without this setting, a driver with security keys rejects a handshake that was addressed to a port other than the one it listens on.',
     }),
     securityPublishedToClients: boolean({
       property: 'aeron.security.published.to.clients',
       default: false,
-      doc: "Whether clients may reach this driver at any address and port, including NAT addresses and ports that are not declared. No effect if the driver's key specifies no cluster, or if that key's line in the peers file lists addresses. A typed service enables it.",
+      doc: "Whether clients may reach this driver at any address and port, including undeclared NAT addresses and ports. No effect if the driver's key specifies no cluster, or if that key's line in the peers file lists addresses. A typed service enables this setting.",
     }),
     securityAead: choice(['auto', 'portable'], {
       property: 'aeron.security.aead',

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Compares the settings with the socket buffers that the operating system allows. A driver with buffers that are too
- * small does not start.
+ * Checks the settings against the socket buffer sizes that the operating system allows. The driver refuses to start if
+ * the buffers are too small.
  */
 import {
   type ComponentLogger,
@@ -31,9 +31,9 @@ export interface SocketBufferProbe {
 /**
  * Queries the operating system for its socket buffer limits, and checks the settings against them.
  *
- * @returns the limits, as lengths comparable to those in the settings; 0 if unknown.
+ * @returns the limits, converted to the values that a setting would specify. An unknown limit is 0.
  * @throws ConfigurationError if the MTU does not fit into the send buffer, or the initial window into the receive
- * buffer.
+ *   buffer.
  * @source aeron-driver/Configuration (validateSocketBufferLengths)
  */
 export async function probeSocketBuffers(
@@ -51,7 +51,7 @@ export async function probeSocketBuffers(
   return limits;
 }
 
-/** Warnings about buffers that will be smaller than in the settings. */
+/** Returns a warning for each socket buffer that the operating system caps below its configured size. */
 export function socketBufferWarnings(config: SocketBufferConfig, limits: SocketBufferLimits): readonly MessageText[] {
   const requested: readonly [option: string, property: string, asked: number, max: number][] = [
     ['SO_SNDBUF', 'aeron.socket.so_sndbuf', config.socketSendBufferLength, limits.maxSend],

@@ -14,7 +14,7 @@ export const socketSettings = settingsTable(
       doc:
         'How datagrams are sent and received. `dgram` works on all systems. `batch` (Linux) transfers several datagrams per system call. ' +
         '`offload` (Linux) also lets the kernel segment and coalesce them (UDP_SEGMENT, UDP_GRO). `auto` uses the fastest available one, or ' +
-        '`dgram` if the driver runs in the event loop of the application. The counter `Datagram transport` shows the result.',
+        '`dgram` if the driver runs in the event loop of the application. The counter `Datagram transport` shows which one is in use.',
     }),
     socketReceiveBufferLength: size({
       property: 'aeron.socket.so_rcvbuf',
@@ -60,7 +60,7 @@ export const socketSettings = settingsTable(
       min: 1,
       max: 16,
       doc:
-        'Maximum number of datagrams per receive call. While calls return a full batch, the receiver repeats them within a duty cycle until it has ' +
+        'Maximum number of datagrams per receive call. As long as each call returns a full batch, the receiver keeps calling in the same duty cycle, until it has ' +
         'read as much as the receive buffer holds.',
     }),
     sendChannelEndpointSupplier: choice(['default', 'debug'], {

@@ -48,7 +48,7 @@ export const strategySettings = settingsTable(
         aeron_min_flow_control_strategy_supplier: 'min',
         aeron_tagged_flow_control_strategy_supplier: 'tagged',
       },
-      doc: 'Flow control for streams to a group if the channel has no `fc`. `default` uses `multicastFlowControlStrategy`.',
+      doc: 'Flow control for multicast and multi-destination streams whose channel has no `fc` parameter. `default` uses `multicastFlowControlStrategy`.',
     }),
     unicastFlowControlStrategy: ignored(
       choice(['unicast'], {
@@ -87,14 +87,14 @@ export const strategySettings = settingsTable(
       default: 0,
       min: 0,
       max: INT32_MAX,
-      doc: 'Number of receivers that a publication with `min` or `tagged` needs to be connected.',
+      doc: 'Minimum number of receivers before a publication with `min` or `tagged` flow control counts as connected.',
     }),
     flowControlReceiverTimeoutNs: duration({
       property: 'aeron.flow.control.receiver.timeout',
       isClamped: true,
       default: '5s',
       min: '1ns',
-      doc: 'Time without status messages after which `min` and `tagged` ignore a receiver.',
+      doc: 'Time without status messages after which `min` and `tagged` flow control ignore a receiver.',
     }),
     unicastFlowControlRetransmitReceiverWindowMultiple: integer({
       property: 'aeron.unicast.flow.control.rrwm',
@@ -108,7 +108,7 @@ export const strategySettings = settingsTable(
       default: 4,
       min: 1,
       max: INT32_MAX,
-      doc: `${MULTIPLE_DOC} for streams to a group.`,
+      doc: `${MULTIPLE_DOC} for multicast and multi-destination streams.`,
     }),
     congestionControlSupplier: choice(['default', 'static', 'cubic'], {
       property: 'aeron.CongestionControl.supplier',
@@ -132,7 +132,7 @@ export const strategySettings = settingsTable(
       property: 'aeron.CubicCongestionControl.initialRtt',
       default: '100us',
       min: '1ns',
-      doc: 'Initial round-trip time of `cubic`.',
+      doc: 'Round-trip time that `cubic` congestion control assumes initially.',
     }),
     cubicTcpMode: boolean({
       property: 'aeron.CubicCongestionControl.tcpMode',

@@ -54,7 +54,7 @@ export const subscriptionSettings = settingsTable(
     receiverGroupTag: int64({
       property: 'aeron.receiver.group.tag',
       uriParameter: 'gtag',
-      doc: 'Group of the receiver for tagged flow control. Default: none.',
+      doc: 'Group tag that the receiver sends for `tagged` flow control. Default: none.',
     }),
     applicationSpecificFeedback: text({
       property: 'aeron.flow.control.sm.applicationSpecificFeedback',
@@ -82,7 +82,7 @@ export const subscriptionSettings = settingsTable(
       isClamped: true,
       default: 100,
       min: 1,
-      doc: 'Number of NAK delays after which a unicast receiver resends the NAK.',
+      doc: 'Time after which a unicast receiver resends a NAK, as a multiple of `nakUnicastDelayNs`.',
     }),
     nakUnicastAllGaps: boolean({
       property: 'aeron.driver.nak.unicast.all.gaps',
@@ -119,7 +119,7 @@ export const subscriptionSettings = settingsTable(
       property: 'aeron.untethered.resting.timeout',
       uriParameter: 'untethered-resting-timeout',
       default: '10s',
-      doc: 'Time after which an untethered subscriber rejoins the stream.',
+      doc: 'Time after which a disconnected untethered subscriber rejoins the stream.',
     }),
   },
   'Subscriptions and images',

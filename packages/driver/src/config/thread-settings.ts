@@ -65,7 +65,7 @@ export const threadSettings = settingsTable(
       default: '20ms',
       doc:
         'Timer slack for heartbeats and other long timers in a thread with the idle strategy `wake`, used to coalesce their ' +
-        'wake-ups. The first command of a Java or C client waits up to the maximum of 1 ms and twice this time.',
+        'wake-ups. The first command of a Java or C client can be delayed by twice this time, or by 1 ms if that is longer.',
     }),
     timerIntervalNs: duration({
       property: 'aeron.timer.interval',
@@ -138,7 +138,7 @@ export function threadIdleStrategy(
   return createIdleStrategy(config[name], { initArgs: config[`${name}InitArgs`], controllableStatus });
 }
 
-/** Returns the timer slack: how late a sleeping thread's long timers may fire, so that they share wake-ups. */
+/** Returns the timer slack: how late an idle thread's long timers may fire, so that their wake-ups coalesce. */
 export function timerSlackNs(config: ThreadConfig & { readonly statusMessageTimeoutNs: number }): number {
   return Math.min(config.dormantParkPeriodNs, config.timerIntervalNs / 10, config.statusMessageTimeoutNs / 4);
 }

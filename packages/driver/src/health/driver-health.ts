@@ -66,14 +66,14 @@ function archiveHealth(counters: CountersReader, archiveId: bigint, nowMs: numbe
       ? { isLow: counters.getCounterValue(id) === 1, label: counters.getCounterLabel(id) }
       : undefined,
   );
-  // The driver frees the counters of an archive that has stopped.
+  // No counters means that the archive has stopped, because the driver then frees them.
   if (storageStates.length === 0) {
     return unhealthy('the archive is not running');
   }
   const [failure] = storageStates.flatMap(({ label }) => label.split(RECORDING_FAILURE_MARK)[1] ?? []);
   const warning = storageStates.some(({ isLow }) => isLow)
     ? LOW_STORAGE
-    : failure && `a recording failed, and none has started since: ${failure}`;
+    : failure && `a recording failed, and no recording has started since then: ${failure}`;
   const health: Health = warning ? { ...HEALTHY, warning } : HEALTHY;
   return withProblems(health, stuckAgents(counters, HEARTBEAT.typeId, nowMs, isOwn));
 }

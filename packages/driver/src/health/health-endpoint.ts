@@ -50,7 +50,7 @@ interface HealthThreadSpec<Info> {
 }
 
 interface ThreadData<Info> extends HealthThreadSpec<Info> {
-  /** The time of the last heartbeat, by `elapsedNs`, which all threads share. */
+  /** The time of the main thread's last heartbeat, on the `elapsedNs` clock, which is the same in all threads. */
   readonly heartbeatNs: BigInt64Array;
 }
 
@@ -149,7 +149,7 @@ function withHeartbeatCheck(monitored: HealthTarget, heartbeatNs: BigInt64Array)
   };
 }
 
-/** The monotonic time including process pauses, because a stuck main thread can look like such a pause. */
+/** Returns a monotonic time that keeps counting during process pauses, since a stuck main thread can look like one. */
 function elapsedNs(): number {
   const { clock } = nodePlatform();
   return clock.elapsedNs?.() ?? clock.nanoTime();

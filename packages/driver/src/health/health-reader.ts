@@ -19,7 +19,7 @@ export interface Health {
   readonly isHealthy: boolean;
   readonly isReady: boolean;
   readonly problem?: string;
-  /** A problem with which the server stays ready, because clients can still read or delete data. */
+  /** A problem that does not affect readiness, because clients can still read or delete data. */
   readonly warning?: string;
 }
 
@@ -100,7 +100,7 @@ export class HealthReader<State extends Health = Health> {
     this.#file = undefined;
   }
 
-  /** Metrics of the resources that can run out, such as disk space, so that alerts on them need no second exporter. */
+  /** Metrics of resources that can run out, such as disk space, so that alerting needs no separate exporter. */
   #resourceLines(): string[] {
     const { files } = this.#platform;
     const minFreeBytes = (paths: readonly string[]): number | undefined => {
@@ -162,7 +162,7 @@ interface Collected {
   readonly values: readonly Value[];
 }
 
-/** The labels that are safe to publish, because they name a part of the process rather than a stream or a client. */
+/** The labels that are safe to expose, because they identify a component rather than a stream or a client. */
 const PUBLIC_LABELS = ['archive_id', 'agent', 'cluster_id', 'service_id', 'role', 'follower_id', 'le'];
 
 /**

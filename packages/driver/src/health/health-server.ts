@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Serves container health probes and Prometheus scrapes. Any host may connect, so each connection gets one response and
- * a bounded amount of work, and a new connection is always accepted. Node's HTTP server is not used, because it would
- * parse every pipelined request. See docs/internals/transport.md#observability.
+ * Serves container health probes and Prometheus scrapes. Any host may connect, so the server sends one response per
+ * connection and bounds the work for each. It always accepts a new connection. Node's HTTP server is not used, because
+ * it would parse every pipelined request. See docs/internals/transport.md#observability.
  */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
@@ -44,9 +44,7 @@ const BACKLOG = 4096;
  * result.
  */
 const HEALTH_CACHE_TTL_MS = 10;
-/**
- * After collecting the metrics, the server pauses for this multiple of the collection time before the next collection.
- */
+/** The minimum pause between two metrics collections, as a multiple of the time that the last one took. */
 const METRICS_DELAY_FACTOR = 10;
 const MAX_METRICS_DELAY_MS = 1000;
 
@@ -126,7 +124,7 @@ function readHead(socket: Socket, onHead: (head: string) => void): void {
   socket.on('data', onData).on('end', onEnd);
 }
 
-/** The open connections. At `MAX_CONNECTIONS`, the address with the most connections loses its oldest connection. */
+/** The open connections. At `MAX_CONNECTIONS`, a new one evicts the oldest connection of the busiest address. */
 class Connections {
   /** The connections of each remote address, oldest first. */
   readonly #byAddress = new Map<string, Set<Socket>>();

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The threads of sender, receiver and native resources: which agents run in which thread, and how a thread starts them.
- * They map the files that the conductor's thread has created. Everything else arrives through queues in shared memory.
+ * Assigns the sender, receiver and native-resource agents to threads, and starts the agents in those threads. Each
+ * thread maps the files that the conductor's thread has created, and receives everything else through queues in shared
+ * memory.
  *
  * @source aeron-driver/MediaDriver
  */

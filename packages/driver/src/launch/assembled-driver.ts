@@ -3,8 +3,8 @@
  * Creates a driver in the calling thread: files, counters, error handling, and the agents of this thread.
  * launch/start-driver.ts decides which thread that is, and runs the agents.
  *
- * The version in the CnC file is written last, because it tells clients that the driver is ready. The heartbeat marks
- * the driver as stopped only after all agents have closed.
+ * The version in the CnC file is written last, because it tells clients that the driver is ready. The driver's
+ * heartbeat field is set to "stopped" only after all agents have closed.
  *
  * @source aeron-driver/MediaDriver
  */
@@ -228,7 +228,7 @@ function newConductorDutyCycle(systemCounters: SystemCounters, config: DriverCon
 /** The agents other than the conductor. */
 export type AgentRole = 'sender' | 'receiver' | 'native';
 
-/** Agents that share one thread with the conductor. @source aeron-driver/MediaDriver */
+/** Creates all agents, for the modes in which they share the conductor's thread. @source aeron-driver/MediaDriver */
 function createDriverAgents(resources: DriverResources): readonly Agent[] {
   const queues = new ThreadLocalQueues<QueueContents>();
   return [

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Before a graceful shutdown, a driver waits until its receivers have received, and its own subscribers have read, all
- * published data. This code inspects the driver's files from outside, so it works in every threading mode. See
- * docs/internals/transport.md#delivery-at-close.
+ * Before a graceful shutdown, a driver waits until all published data has reached the remote receivers and has been
+ * read by the local subscribers. This code reads only the driver's files, not its agents, so it works in every
+ * threading mode. See docs/internals/transport.md#delivery-at-close.
  */
 import {
   cncFilePath,

@@ -41,11 +41,11 @@ import { driverThreadModule } from './driver-thread-module.ts';
 /** The options that are not settings: callbacks and other injected dependencies. */
 export interface DriverDependencies {
   /**
-   * Called for errors that were not reported to a client. All errors are also counted and recorded in the error log.
-   * Only errors about security keys are printed by default.
+   * Called for errors that the driver did not send to a client. All errors are also counted and recorded in the error
+   * log. By default, only errors about security keys and undelivered messages are printed.
    */
   readonly errorHandler?: ErrorHandler;
-  /** Called when a client has requested termination and is allowed to. By default the driver closes. */
+  /** Called when an authorized client has requested that the driver terminate. By default the driver closes. */
   readonly onTerminationRequested?: () => void;
   /**
    * Decides who may request termination. Replaces the setting `terminationValidator`. Needs `callingThread` or INVOKER
@@ -69,7 +69,7 @@ export interface DriverDependencies {
   readonly callingThread?: ThreadSharing;
   /** Settings from a properties file. Options and the environment take precedence. */
   readonly properties?: Readonly<Record<string, string | undefined>>;
-  /** Replaces the environment of the process. */
+  /** The environment variables to read settings from, instead of `process.env`. */
   readonly environment?: Readonly<Record<string, string | undefined>>;
   /** Cancels the launch, which then rejects with the signal's reason. No effect on a running driver. */
   readonly signal?: AbortSignal;
@@ -167,7 +167,7 @@ function mustShareEventLoop(config: DriverConfig, { callingThread }: DriverDepen
   return true;
 }
 
-/** The platform of the calling thread. */
+/** Creates the default Node.js platform for the calling thread. */
 function ownPlatform(config: DriverConfig, { callingThread }: DriverDependencies): Platform {
   const sharesEventLoop = config.threadingMode === 'SHARED' && callingThread !== 'owner';
   return nodePlatform(sharesEventLoop ? cooperativePlatformOptions(config) : platformOptions(config));
@@ -198,8 +198,9 @@ export function createHooks(
   const { errorHandler, logger: target = quietLogger(config), onTerminationRequested = close } = dependencies;
   const logger = new ComponentLogger('driver', target, platform.clock);
   const logAndHandle = logger.errorHandlerFor(dependencies);
-  // Aeron's drivers keep stream errors off standard error, and their tests require that. The exceptions are errors that
-  // no user would look for in the error log: a key revocation that had no effect, and messages lost at shutdown.
+  // Aeron's drivers don't print stream errors to standard error, and Aeron's tests check that. Two kinds of error are
+  // printed anyway, because no user would look for them in the error log: a key revocation that had no effect, and
+  // messages lost at shutdown.
   const isLogged = (error: Error): boolean =>
     standardOptionsOf(target) === undefined ||
     (isAeronError(error) && error.code.startsWith('SECURITY')) ||

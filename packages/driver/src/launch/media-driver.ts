@@ -37,8 +37,8 @@ export class MediaDriver implements AsyncDisposable {
   /** The resolved settings. */
   readonly config: DriverConfig;
   /**
-   * Resolves when the driver has closed, for whatever reason. Rejects if it has failed. A rejection needs no handler,
-   * because the error also goes to `errorHandler`.
+   * Resolves when the driver has closed, for any reason. Rejects if the driver has failed. You need not handle the
+   * rejection, because the error also goes to `errorHandler`.
    */
   readonly closed: Promise<void>;
   readonly #runningDriver: RunningDriver;
@@ -58,12 +58,12 @@ export class MediaDriver implements AsyncDisposable {
   }
 
   /**
-   * Launches a driver. It serves clients when the promise resolves.
+   * Launches a driver. The promise resolves when clients can connect.
    *
    * @param options `signal` cancels the launch.
    * @throws AeronError CONFIGURATION, which names all invalid settings; ACTIVE_DRIVER if another driver uses the
-   * directory; STORAGE_SPACE, FILE_ACCESS, CNC_CORRUPT, CNC_VERSION or DRIVER_TIMEOUT if the directory can't be
-   * prepared; the signal's reason.
+   *   directory; STORAGE_SPACE, FILE_ACCESS, CNC_CORRUPT, CNC_VERSION or DRIVER_TIMEOUT if the directory can't be
+   *   prepared; the signal's reason.
    */
   static async launch(options: MediaDriverOptions = {}): Promise<MediaDriver> {
     const launch = resolveLaunchConfig(options);
@@ -155,7 +155,7 @@ export class MediaDriver implements AsyncDisposable {
     return invoker;
   }
 
-  /** Makes the open driver keep the process alive, which is the default. No effect in INVOKER mode. */
+  /** Keeps the process alive while the driver is open, which is the default. No effect in INVOKER mode. */
   ref(): this {
     this.#runningDriver.server.setKeepAlive(true);
     return this;
@@ -228,7 +228,7 @@ export class MediaDriver implements AsyncDisposable {
   }
 }
 
-/** Starts a driver that releases its directory after closing, or when this thread exits. */
+/** Starts a driver in `directory`. Releases the directory when the driver has closed, or when this thread exits. */
 async function startIn(
   directory: OwnedDirectory,
   setup: DriverSetup,
@@ -242,7 +242,7 @@ async function startIn(
       // Windows can't delete a file while a client has the file mapped. The driver still stopped successfully, so this
       // is only a warning.
       const details = withFields`aeron.dir=${setup.config.aeronDirectoryName}`;
-      setup.hooks.logger.log('CLEANUP_FAILED', withFields`failed to delete: ${details}: ${toError(error).message}`);
+      setup.hooks.logger.log('CLEANUP_FAILED', withFields`failed to delete the driver directory: ${details}: ${toError(error).message}`);
     }
   };
   const cancelOnExit = setup.platform.host.onExit(() => release(true));

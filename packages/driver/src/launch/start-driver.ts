@@ -37,7 +37,7 @@ export interface DriverThreadData {
   readonly socketBufferLimits: SocketBufferLimits;
 }
 
-/** Messages from the driver's thread to its owner. Errors and log messages have their own channels. */
+/** Messages from the driver's thread to the thread that started it. Errors and log messages are sent separately. */
 export type DriverThreadMessage = { readonly kind: 'termination-requested' };
 
 const SHARED_NAMES = { classic: 'aeron-driver', new: 'aeron-md-shd' } as const;
@@ -87,7 +87,7 @@ function onFailure(failure: Error, hasClosed: boolean, { platform, config, hooks
   try {
     cleanUpCrashedDriver(platform, config, failure);
   } catch (error) {
-    // A failed clean-up gives only a warning, because the driver's own failure is the error that matters.
+    // A failed cleanup is logged only as a warning, so that it does not hide the driver's own failure.
     hooks.logger.log('CLEANUP_FAILED', toError(error).message);
   }
 }
@@ -96,7 +96,7 @@ function onFailure(failure: Error, hasClosed: boolean, { platform, config, hooks
 // threads.
 
 /**
- * Resolves when all other agents run and clients can connect.
+ * Resolves when the agent threads, if any, are running and clients can connect.
  *
  * @throws AeronError if the driver's files can't be created or an agent can't start.
  */

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Creates the name resolver according to the settings. Runs in the thread of the native-resource agent, which polls it.
- */
+/** Creates the name resolver that the settings select. The native-resource agent polls the resolver in its thread. */
 import { SystemCounterId } from '@aeron/codecs/internal';
 import { AtomicCounter, type Clock, DutyCycleTracker } from '@aeron/core/internal';
 import type {
@@ -20,12 +18,12 @@ import type { DriverNameResolverConfig, NameResolverDependencies } from './resol
 export interface NameResolverConfig
   extends ResolverCounterConfig,
     Omit<DriverNameResolverConfig, 'resolverName' | 'resolverInterface'> {
-  /** Resolutions that take longer are counted. */
+  /** A name resolution that takes longer than this threshold increments a system counter. */
   readonly nameResolverThresholdNs: number;
 }
 
 /**
- * Creates the name resolver of an application that resolves names itself.
+ * A function with which an application supplies a custom name resolver.
  *
  * @param hosts a resolver that queries the operating system.
  */
@@ -95,10 +93,7 @@ export class TimeTrackingNameResolver implements NameResolverAgent {
   readonly #times: LookupTimes;
   readonly #events: DriverEvents;
 
-  /**
-   * @param delegate the resolver to measure. Its `doWork` and `close`, if present, are called from this resolver's
-   * methods of the same names.
-   */
+  /** @param delegate the resolver to measure. `doWork` and `close` are forwarded to it, if it has these methods. */
   constructor(
     delegate: NameResolver & Partial<NameResolverAgent>,
     clock: Clock,

@@ -139,8 +139,8 @@ export class DriverNameResolver implements NameResolverAgent {
   }
 
   /**
-   * Whether no neighbor has an address yet. While that is true, sending this driver's name is postponed, so that the
-   * name is sent as soon as an address is known rather than at the next interval.
+   * Whether no neighbor has an address yet. In that case this driver postpones sending its name, so that it can send
+   * the name as soon as an address is known, instead of one interval later.
    */
   #isWaitingForFirstNeighbor(): boolean {
     return this.#neighbors.size === 0 && this.#bootstrap.every(({ address }) => address === undefined);
@@ -266,8 +266,8 @@ function resolvedAddress(bytes: Uint8Array): ResolvedAddress {
   return { family: isIpv4 ? 'IPv4' : 'IPv6', address: formatIpAddress(bytes) };
 }
 
-// A driver to contact first, whose host name is in the settings. The name is resolved at start, and again whenever that
-// driver is inactive.
+// A driver that this driver contacts first, like a bootstrap server in Kafka. Its host name comes from the settings,
+// and is resolved at startup and again whenever that driver is inactive.
 
 class BootstrapNeighbor {
   /** `host:port`, from the settings. */
@@ -282,7 +282,7 @@ class BootstrapNeighbor {
     this.#resolver = resolver;
   }
 
-  /** Starts to resolve the name, if that is not in progress. */
+  /** Starts to resolve the host name, unless a resolution is already in progress. */
   resolve(onError: (error: Error) => void): void {
     try {
       const request = { text: this.text, parameter: 'endpoint', isReResolution: false } as const;
@@ -313,8 +313,8 @@ class BootstrapNeighbor {
   }
 }
 
-// The drivers with which this driver exchanges names. Their number is limited, because any host can send names. Runs in
-// the native-resource agent.
+// The drivers with which this driver exchanges names. The table size is capped, because any host can add entries by
+// sending names. Runs in the native-resource agent.
 
 /** The maximum number of neighbors. Each neighbor costs traffic, because it gets all known names every few seconds. */
 export const MAX_NEIGHBORS = 256;
@@ -399,12 +399,10 @@ export const MAX_CACHE_ENTRIES = 1024;
 
 export interface CacheEntry {
   readonly name: string;
-  /** 4 or 16 bytes. */
+  /** The IP address: 4 bytes for IPv4, 16 bytes for IPv6. */
   readonly address: Uint8Array;
   readonly port: number;
-  /**
-   * When the named driver last sent its own name. For a forwarded name, this is still the time of the original sending.
-   */
+  /** When the named driver last sent its own name. Forwarding by another driver does not update this time. */
   readonly timeOfLastActivityNs: number;
 }
 

@@ -31,7 +31,7 @@ import type { DriverNameResolverConfig, DriverNameResolverDependencies } from '.
 const RECEIVE_LIMIT = 16;
 const MAX_DATAGRAM_LENGTH = 65_536;
 
-/** The datagram is at the start of the buffer, which is reused after the call. */
+/** Handles a received datagram, which is at the start of `buffer`. The buffer is reused after the call. */
 type OnDatagram = (buffer: AtomicBuffer, length: number, sourceAddress: string) => void;
 
 type SocketConfig = Pick<
@@ -148,7 +148,7 @@ export class GossipSocket {
   }
 }
 
-// Writes and reads frames with the names of drivers. Received fields are validated. Pure.
+// Encodes and decodes the frames that carry driver names. Validates received fields. Does no I/O.
 
 /**
  * Writes names to one or more frames. Each frame is at the start of `buffer` when `onFrame` is called.

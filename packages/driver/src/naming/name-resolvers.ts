@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The name resolvers that need no other driver. */
+/** The name resolvers that work without contacting other drivers. */
 import {
   type AtomicCounter,
   ConfigurationError,
@@ -38,7 +38,7 @@ export class DefaultNameResolver implements NameResolver {
     return name;
   }
 
-  /** As in Java Aeron, an empty host is the loopback address. */
+  /** As in Java Aeron, an empty host name resolves to the loopback address. */
   resolve(host: string): NameResolution {
     return host === '' ? settledResolution(LOOPBACK) : new SystemResolution(this.#platform, host);
   }

@@ -27,12 +27,12 @@ export interface ResolverCounterConfig {
   readonly resolverBootstrapNeighbor: readonly string[];
 }
 
-/** The counter type for a row of the table of the resolver `csv_table`. @source aeron-driver/CsvTableNameResolver */
+/** The counter type for one row of the `csv_table` resolver's name table. @source aeron-driver/CsvTableNameResolver */
 export const NAME_ENTRY_COUNTER = {
   typeId: 2001,
   label: 'NameEntry',
   key: 'int32 length, name',
-  doc: 'A row of the name table. Set the value to choose the address: 0 the host, 1 the host for re-resolution, -1 none.',
+  doc: 'A row of the name table. The value selects the host: 0 = initial host, 1 = re-resolution host, -1 = none.',
 } as const;
 
 /**
@@ -86,7 +86,7 @@ export class ResolverCounters {
   readonly #invalidPackets: AtomicCounter;
   readonly #shortSends: AtomicCounter;
 
-  /** @param neighborTexts the bootstrap neighbors in the settings. */
+  /** @param neighborTexts the `host:port` of each bootstrap neighbor in the settings. */
   constructor(
     memory: CounterMemory,
     ids: Extract<ResolverCounterIds, { readonly kind: 'driver' }>,

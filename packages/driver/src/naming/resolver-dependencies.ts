@@ -29,7 +29,7 @@ export interface DriverNameResolverConfig {
 }
 
 export interface DriverNameResolverDependencies extends NameResolverDependencies {
-  /** Resolves the names of hosts. */
+  /** Resolves host names, as opposed to driver names. */
   readonly hosts: NameResolver;
   readonly status: ResolverCounters;
 }

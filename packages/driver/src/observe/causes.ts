@@ -66,6 +66,7 @@ const LOCAL_CAUSES: readonly (readonly [cause: RegExp, symptom: RegExp])[] = [
   [/a service file is still corrupt/, SERVICE_FILE_CORRUPT],
 ];
 
+const INGRESS_STREAM_ID = 101;
 const HEADLINE_LENGTH = 400;
 const ERROR_CLASSES = /^([\w.]*(Error|Exception|Event)( \[\w+\])?: )+((FATAL|ERROR|WARN) - )?/;
 
@@ -110,21 +111,29 @@ export function groupByCause(
     flowKey === undefined
       ? INCIDENT_INDICATORS.includes(code) || (SIDE_EFFECTS.includes(code) && reportedCode !== 'CLUSTER_SERVICE')
       : internalKeys.has(flowKey);
+  // A cluster's client can't send to a member that is down.
+  const clientDriverIds = flows
+    .filter(({ source }) => source.streamId === INGRESS_STREAM_ID)
+    .map(({ driver }) => driver.id);
+  const isClientSymptom = ({ code, driverId }: Finding): boolean =>
+    code === 'SHORT_SENDS' && clientDriverIds.some((id) => id === driverId);
   const ungrouped = new Set(findings);
   const incidents = clusters.flatMap((cluster) => {
     const nodesOf = ({ driverId }: Finding) => cluster.nodes.filter(({ driver }) => driver.id === driverId);
-    const related = [...ungrouped].filter((finding) =>
-      nodesOf(finding).some(({ member }) =>
-        finding.code === 'DISK_LOW'
-          ? member.isDiskLow
-          : isRelated(finding) && (finding.clusterId ?? member.clusterId) === member.clusterId,
-      ),
+    const related = [...ungrouped].filter(
+      (finding) =>
+        isClientSymptom(finding) ||
+        nodesOf(finding).some(({ member }) =>
+          finding.code === 'DISK_LOW'
+            ? member.isDiskLow
+            : isRelated(finding) && (finding.clusterId ?? member.clusterId) === member.clusterId,
+        ),
     );
     const causes = findRootCauses(related);
     for (const finding of causes.length > 0 ? related : []) {
       ungrouped.delete(finding);
     }
-    return withSymptoms(causes, related).map((cause) => withAllStopped(cause, cluster));
+    return withSymptoms(causes, related).map((cause) => withMissingLeader(withAllStopped(cause, cluster), cluster));
   });
   return [...incidents, ...deduplicateErrors(LOCAL_CAUSES.reduce(groupLocally, [...ungrouped]))];
 }
@@ -213,6 +222,15 @@ function withAllStopped(cause: Finding, { nodes }: Cluster): Finding {
     fatal === undefined ? 'Their media drivers have stopped or are hung.' : `One of them logged: ${headlineOf(fatal)}`;
   const text = `Members ${ids.join(', ')} of cluster ${stopped[0]?.clusterId} are down. ${reason}`;
   return { ...cause, text, symptoms: [original, ...symptoms] };
+}
+
+/** Distinguishes an outage from the loss of one follower, which has the same cause. */
+function withMissingLeader(cause: Finding, { nodes }: Cluster): Finding {
+  const running = nodes.filter(({ driver }) => driver.status === 'running');
+  const isLeaderless = running.length > 0 && running.every(({ member }) => member.electionState !== 'CLOSED');
+  return cause.code === 'DRIVER_STOPPED' && isLeaderless
+    ? { ...cause, text: `${cause.text} The remaining members have no leader.` }
+    : cause;
 }
 
 /** Merges logged errors whose messages differ only in their numbers. */

@@ -122,7 +122,7 @@ function* diagnoseDriver(driver: DriverState): Generator<Diagnosis> {
       reportedCode: fatal && loggedErrorCode(fatal),
       severity: 'critical',
       text: `${downTexts.join('')}The driver in process ${driver.pid} has exited or is hung.${reason}`,
-      advice: "Its clients get DRIVER_TIMEOUT. Read the driver's error log. If the process exited, restart it.",
+      advice: "Read the driver's error log. If the process exited, restart it.",
     };
   } else {
     // A member reports the problems of its own archive.

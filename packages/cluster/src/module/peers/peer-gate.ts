@@ -38,7 +38,7 @@ const RECOVERY_PROBE_TEMPLATE_IDS: readonly number[] = [
 const OTHER_IDS =
   'different ids in its member list (aeron.cluster.members); to add a member to a running cluster, use aeron.cluster.join';
 const OTHER_ENDPOINTS =
-  'different consensus endpoints in its member list (aeron.cluster.members); if that is intended, set aeron.cluster.members.check=ids';
+  'different consensus endpoints in its member list (aeron.cluster.members). Give all members the same list, or set aeron.cluster.members.check=ids if the difference is intended';
 /** The maximum differing entries printed per member list, so that the message fits a counter's label. */
 const MAX_PRINTED_ENTRIES = 3;
 
