@@ -5,7 +5,7 @@
  * @packageDocumentation
  */
 
-// Exported by name, because the build drops a star export of another package when two entry points share a chunk.
+// Do not use `export *` here: the build drops it for another package's exports when two entry points share a chunk.
 export { ChannelUri, channelUri, ErrorCode } from '@aeron/codecs';
 export type { LogDetails, Logger } from '@aeron/core';
 export {

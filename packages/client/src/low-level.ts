@@ -3,8 +3,8 @@
  * The low-level API: controlled polling, idle strategies, counters, and authentication for servers. It is for code that
  * is ported from Java, and for applications with their own duty cycle. Most applications start with `Aeron`.
  *
- * `FrameDescriptor`, `LogBufferDescriptor` and the readers and scanners of terms do not check types, like
- * `AtomicBuffer`.
+ * Like `AtomicBuffer`, the descriptors (`FrameDescriptor`, `LogBufferDescriptor`) and the term readers and scanners do
+ * not check the types of their arguments.
  *
  * @packageDocumentation
  */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The errors for operational failures. Test an error's `code`, never its class, because codes also work if a package is
+ * The errors for operational failures. Test an error's `code`, never its class: `instanceof` fails if a package is
  * installed twice.
  */
 
@@ -35,7 +35,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   ARCHIVE: { category: 'ERROR', doc: 'The archive rejected or failed a request. `errorCode` gives the reason.' },
   NOT_RECORDED: {
     category: 'ERROR',
-    doc: 'The recording of a recorded publication stopped or failed, so the publication was closed.',
+    doc: 'The archive stopped or failed to record a publication, so the publication was closed.',
   },
   ARCHIVE_DISCONNECTED: {
     category: 'ERROR',
@@ -47,7 +47,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   },
   CLUSTER_RESTART: {
     category: 'ERROR',
-    doc: "A cluster member stopped in order to rebuild its state. This code appears as the `cause` of the member's error. Relaunch its consensus module with new service instances.",
+    doc: "A cluster member stopped in order to rebuild its state. This code appears in the `cause` of the member's error. Restart the member's consensus module with new service instances.",
   },
   CLUSTER_SERVICE: {
     category: 'ERROR',
@@ -63,11 +63,11 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   },
   CLUSTER_INCARNATION_CHANGED: {
     category: 'ERROR',
-    doc: 'The client reconnected to a cluster that was restored or bootstrapped again. Writes that the old cluster acknowledged may be missing.',
+    doc: 'The client reconnected, but the cluster had been restored from a backup or bootstrapped again. Writes that the old cluster acknowledged may be missing.',
   },
   CLUSTER_PEER_REJECTED: {
     category: 'ERROR',
-    doc: "A peer belongs to another cluster, or its settings differ from this member's. Correct the settings of one side.",
+    doc: "A peer belongs to another cluster, or its settings differ from this member's. Correct the settings of the peer or of this member.",
   },
   CLUSTER_DIVERGED: {
     category: 'ERROR',
@@ -95,7 +95,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   },
   SNAPSHOT_UNUSABLE: {
     category: 'ERROR',
-    doc: 'A snapshot is incomplete or of the wrong type. If the member does not repair itself, run `cluster-tool invalidate-latest-snapshot`.',
+    doc: 'A snapshot is incomplete or of the wrong type. If the member does not recover automatically, run `cluster-tool invalidate-latest-snapshot`.',
   },
   AUTHENTICATION_REJECTED: { category: 'ERROR', doc: "The cluster rejected this client's credentials." },
   CHANNEL_ENDPOINT: {
@@ -128,7 +128,7 @@ export const ERROR_CODES = /* @__PURE__ */ widenStrings({
   INVALID_URI: { category: 'ERROR', doc: 'A channel URI is malformed.' },
   INVALID_MESSAGE: {
     category: 'ERROR',
-    doc: 'A received message belongs to another schema, or is shorter than its fields.',
+    doc: 'A received message belongs to another schema, or is truncated.',
   },
   INVALID_ARGUMENT: {
     category: 'ERROR',
@@ -172,7 +172,7 @@ export class AeronError extends Error {
   /** The values in the message, such as `path` or `sessionId`. Includes the fields of an AeronError in `cause`. */
   readonly fields: LogFields;
 
-  /** @param options if it has no `category`, the default category of `code` is used. */
+  /** @param options its `category` defaults to the category of `code` in the table of error codes. */
   constructor(code: AeronErrorCode, message: MessageText, options: AeronErrorOptions = {}) {
     const { cause } = options;
     super(plainText(message), cause === undefined ? undefined : { cause });
@@ -240,7 +240,7 @@ export class AgentTerminationError extends AeronError {
   override readonly name = 'AgentTerminationError';
   readonly isExpected: boolean;
 
-  /** @param message the reason. */
+  /** @param message why the agent terminates. */
   constructor(message: MessageText, options: AgentTerminationOptions = {}) {
     super('TERMINATED', message, options);
     this.isExpected = options.isExpected ?? false;
@@ -259,8 +259,8 @@ export function assert(condition: boolean, message: string): asserts condition {
 }
 
 /**
- * Throws an assertion error. Use it for an impossible case inside an expression. `assert` is called every time, but
- * `fail` only on failure, so the normal path has no call overhead.
+ * Throws an assertion error. Use it for an impossible case inside an expression. Unlike `assert`, it is called only on
+ * failure, so the normal path has no call overhead.
  */
 export function fail(message: string): never {
   throw new AssertionError(message);

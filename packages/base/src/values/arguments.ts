@@ -1,34 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Validates the arguments that an application passes to a public function (docs/internals/transport.md#arguments).
- * JavaScript has no compiler to catch these mistakes, and coercion would turn them into a valid request for something
- * else. So a check rejects, and never coerces.
+ * Plain JavaScript has no compiler to catch a wrong type, and coercing the value could produce a valid but unintended
+ * request. So the checks reject such a value, and never coerce it.
  */
 import { AeronError } from './aeron-error.ts';
 import { nearestName } from './nearest-name.ts';
 import { DURATION_FORMS, INT32_MAX, parseDurationMs, parseSize, SIZE_FORMS } from './quantities.ts';
 
-/** The values that an argument may have. */
+/** The expected type of an argument: a test for valid values, and their description for error messages. */
 export interface ArgumentKind {
-  /** Completes the sentence "… must be". */
+  /** Describes the valid values, such as `a string`. Error messages put it after the words "must be". */
   readonly expected: string;
   accepts(value: unknown): boolean;
-  /** Whether an option of this kind must be given. */
+  /** Whether the option is mandatory. */
   readonly isRequired?: boolean;
-  /** Whether an error must leave the value out, because it may be a password. */
+  /** Whether error messages must omit a string value, because it may be a password. */
   readonly isSecret?: boolean;
 }
 
-/** The kind of each option. The compiler rejects a table with a missing option. */
+/** The expected type of each option. The compiler rejects a table that omits an option. */
 export type OptionKinds<Options> = { readonly [Name in keyof Options]-?: ArgumentKind };
 
-/** The valid options of a call: their kinds, or only their names if the caller checks the values itself. */
+/** The valid options of a call: a table of their expected types, or a list of names if the caller checks the values. */
 export type ValidOptions = KindTable | readonly string[];
 type KindTable = Readonly<Record<string, ArgumentKind>>;
 
 const MAX_SHOWN_LENGTH = 80;
 const NO_KINDS: KindTable = {};
-/** Defined outside `Expect`, so that `optionsProblem` does not pull that table into a browser bundle. */
+/** Defined separately, so that using `optionsProblem` does not pull all of `Expect` into a browser bundle. */
 const RECORD: ArgumentKind = {
   expected: 'an object',
   accepts: (value) => isObject(value) && Object.prototype.toString.call(value) === '[object Object]',
@@ -68,12 +68,12 @@ const argumentKinds = () =>
     function: kind('a function', (value) => typeof value === 'function'),
     text: kind('a string', (value) => typeof value === 'string'),
     ascii: kind('a string of ASCII characters', (value) => typeof value === 'string' && !/\P{ASCII}/u.test(value)),
-    /** Also used for paths, because an empty path would mean the working directory. */
+    /** Paths use this type too, because an empty path would silently mean the working directory. */
     name: kind('a non-empty string', (value) => typeof value === 'string' && value !== ''),
     bytes: { ...kind('a Uint8Array', isBytes), isSecret: true } as ArgumentKind,
     date: kind('a valid Date', (value) => value instanceof Date && !Number.isNaN(value.getTime())),
     signal: kind('an AbortSignal', (value) => isObject(value) && 'aborted' in value),
-    /** An object whose properties are data, and can have any name. */
+    /** A plain object with arbitrary keys. */
     record: RECORD,
 
     integer,
@@ -86,7 +86,7 @@ const argumentKinds = () =>
     bigint64: kind('a 64-bit bigint', (value) => typeof value === 'bigint' && BigInt.asIntN(64, value) === value),
     /** A position, an id, an index or a length. */
     nonNegativeInteger: integer(0),
-    /** An upper limit on a call's work. Any very large value means unlimited. */
+    /** The limit on how much work a call does, such as `fragmentLimit`. A very large value means no limit. */
     limit: (min: number): ArgumentKind =>
       kind(
         `an integer of ${min} or more, or Infinity`,
@@ -96,7 +96,7 @@ const argumentKinds = () =>
       kind(`a number from ${min} to ${max}`, (value) => typeof value === 'number' && value >= min && value <= max),
 
     duration: kind(`0 or more ms, or ${DURATION_FORMS}`, (value) => isDuration(value, Number.MAX_SAFE_INTEGER)),
-    /** A duration for which any very large value means no timeout. */
+    /** Like `duration`, but also accepts Infinity. A very large value means no timeout. */
     timeout: kind(`0 or more ms, Infinity, or ${DURATION_FORMS}`, (value) =>
       isDuration(value, Number.POSITIVE_INFINITY),
     ),
@@ -124,13 +124,13 @@ const argumentKinds = () =>
     required: (option: ArgumentKind): ArgumentKind => ({ ...option, isRequired: true }),
   }) as const;
 
-/** The kinds of argument, and the functions that create further kinds. */
+/** The expected types for `checkArgument` and `checkOptions`, and functions that build more of them. */
 export const Expect = /* @__PURE__ */ argumentKinds();
 
 /** The options of each asynchronous call: a timeout and an abort signal. */
 export const WAIT_OPTIONS = /* @__PURE__ */ (() => ({ signal: Expect.signal, timeoutMs: Expect.timeout }) as const)();
 
-/** @throws AeronError INVALID_ARGUMENT unless `value` is of this kind. */
+/** @throws AeronError INVALID_ARGUMENT unless `value` has the expected type. */
 export function checkArgument(name: string, value: unknown, kind: ArgumentKind): void {
   if (!kind.accepts(value)) {
     throwInvalidArgument(name, value, kind);
@@ -138,8 +138,8 @@ export function checkArgument(name: string, value: unknown, kind: ArgumentKind):
 }
 
 /**
- * Returns the error message for an unknown option, a value of another kind, or a missing required option. An option
- * that is undefined counts as not given, and so does the whole object. The caller chooses the error class.
+ * Returns an error message if an option is unknown, has the wrong type, or is required but missing. An undefined option
+ * counts as omitted. If `options` is undefined, all options count as omitted. The caller chooses the error class.
  */
 export function optionsProblem(name: string, options: unknown, valid: ValidOptions): string | undefined {
   const names = Array.isArray(valid) ? valid : undefined;
@@ -175,8 +175,7 @@ export function checkOptions<Options extends object>(
 }
 
 /**
- * Checks the callbacks of a listener. A listener may have other properties too, because a listener may be an object
- * with state.
+ * Checks the callbacks of a listener. Other properties are allowed, because a listener may be an object with state.
  *
  * @throws AeronError INVALID_ARGUMENT.
  */
@@ -209,7 +208,7 @@ export function rejectOnThrow<Result>(call: () => Promise<Result>): Promise<Resu
   }
 }
 
-/** Returns only the wait options of a call, so that they can be passed to another call that waits. */
+/** Returns only `signal` and `timeoutMs` from a call's options, so that they can be passed on to another call. */
 export function pickWaitOptions<Timeout>(options: {
   readonly signal?: AbortSignal | undefined;
   readonly timeoutMs?: Timeout | undefined;
@@ -228,7 +227,7 @@ export function unknownOption(name: string, value: unknown, validNames: readonly
 }
 
 /**
- * Throws the error of a bad argument. A hot function tests its argument inline, and calls this only on failure.
+ * Throws the error for an invalid argument. A hot function tests its argument inline, and calls this only on failure.
  *
  * @throws AeronError INVALID_ARGUMENT.
  */

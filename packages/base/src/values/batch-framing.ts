@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds where each call of a batch begins, and what its name is, without decoding the MessagePack messages of typed
- * services. The leader needs this for admission. The consensus module knows nothing else about the format, which
- * `envelope.ts` of `@aeron/service-protocol` defines. The bytes come from clients, so they can be anything.
+ * Finds the start and the name of each call in a batch, without decoding the MessagePack messages of typed services.
+ * The leader needs them for admission control. The format is defined in `envelope.ts` of `@aeron/service-protocol`, and
+ * the consensus module knows nothing else about it. The bytes come from clients, so they are untrusted.
  */
 import { fnv1a } from './replicated-hashes.ts';
 
@@ -13,19 +13,22 @@ const QUERY_TYPE = 2;
 const MAX_COMMAND_COUNT = 1000;
 /** The maximum number of bytes that `putBatchHeader` writes. */
 export const MAX_LIST_HEADER_LENGTH = 3;
-/** The call kind (see `callKind`) of a message whose name can't be read. */
+/** The result of `callKind` for a message whose call name can't be read. */
 const UNNAMED_CALL_KIND = -1;
-/** The number of fields between the type and the name of a call. */
+/** The number of fields between the type field and the name field, in a command and in a query. */
 const COMMAND_FIELD_COUNT = 5;
 const QUERY_FIELD_COUNT = 1;
-/** Messages up to this length are appended to the log without prior schema validation. No valid batch is larger. */
+/**
+ * Messages up to this length are appended to the log without prior schema validation. A valid batch never exceeds this
+ * length.
+ */
 const MAX_UNCHECKED_LENGTH = 8192;
 /** The names of built-in calls start with these bytes, and no service may use such a name. */
 const BUILT_IN_PREFIX = Array.from('aeron.', (letter) => letter.charCodeAt(0));
 
 /** For each MessagePack marker from 0xc0 to 0xdf, the fixed number of bytes that follow the marker. */
 const FIXED_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 2, 3, 5, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17, 1, 2, 4, 2, 4, 2, 4];
-/** For the same markers, how many of those fixed bytes hold a length or a count. */
+/** For each marker from 0xc0 to 0xdf, the size in bytes of the length or count field that follows it. */
 const SIZE_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4];
 
 /**
@@ -83,8 +86,8 @@ export function callEnd(bytes: Uint8Array, offset: number, end: number): number 
 }
 
 /**
- * Writes the header of a batch of `count` calls. It uses the shortest form, so that a part of a split batch is never
- * longer than the original batch.
+ * Writes the header of a batch of `count` calls. It uses the shortest encoding, so that splitting a batch never
+ * produces a longer batch.
  * @returns the length of the header.
  */
 export function putBatchHeader(bytes: Uint8Array, count: number): number {
@@ -99,8 +102,8 @@ export function putBatchHeader(bytes: Uint8Array, count: number): number {
 }
 
 /**
- * Computes the kind of the call at this offset. The kind is a hash of the call's name. A service reports the cost of
- * its calls per kind.
+ * Returns the kind of the call at this offset: a hash of the call's name. A service reports the cost of its calls under
+ * these hashes.
  *
  * @returns the kind; undefined if the call runs no handler, such as a read of events.
  */
@@ -122,9 +125,9 @@ export function callKind(bytes: Uint8Array, offset: number, end: number): number
 }
 
 /**
- * Whether the leader must validate a message before appending it to the log, because all members would otherwise run a
- * service's schema on a large input. A large message is exempt only if it is a single query (only one member runs it)
- * or a single built-in command (it has no service schema), in the usual encoding.
+ * Whether the leader must validate a message before appending it to the log. Without that, a large invalid input would
+ * make all members run the service's schema check. Two large messages are exempt if they have the usual encoding: a
+ * single query, which only one member runs, and a single built-in command, which has no service schema.
  */
 export function needsSchemaValidation(bytes: Uint8Array, offset: number, end: number): boolean {
   if (end - offset <= MAX_UNCHECKED_LENGTH) {
@@ -157,7 +160,7 @@ function textHeaderLength(marker = 0): number {
   return marker >= 0xd9 && marker <= 0xdb ? 1 + 2 ** (marker - 0xd9) : marker >> 5 === 0b101 ? 1 : 0;
 }
 
-/** The kind of a call is a positive hash of its name in UTF-8. */
+/** Returns a positive hash of a call's UTF-8 name. This hash is the call's kind; see `callKind`. */
 export function hashCallName(bytes: Uint8Array, offset = 0, end = bytes.length): number {
   return (fnv1a(0, bytes, offset, end) >>> 2) + 1;
 }

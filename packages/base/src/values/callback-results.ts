@@ -23,7 +23,7 @@ export function checkSynchronous(name: string, callback: unknown): void {
 }
 
 /**
- * Returns the result of a callback that is not awaited.
+ * Checks that a callback's result is not asynchronous, and returns it.
  *
  * @param onRejection gets the reason if the returned promise rejects. By default only the thrown error is reported.
  * @throws AeronError INVALID_ARGUMENT for a promise or an async iterator.

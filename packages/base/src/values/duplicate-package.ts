@@ -5,10 +5,11 @@ import { AeronError } from './aeron-error.ts';
 import { joinMessages, withFields } from './message-text.ts';
 
 /**
- * Throws if `value` is an instance of another copy of one of `classes`. A hot path calls it only when it is about to
- * reject the value anyway.
+ * Throws if `value` is an instance of one of `classes`, but comes from a second copy of the package. A hot path calls
+ * this only when it is about to reject the value anyway.
  *
- * @param classes each has a getter `Symbol.for('aeron.class')` for its name, because bundlers rename classes.
+ * @param classes each class returns its name from a `Symbol.for('aeron.class')` getter, because bundlers rename
+ *   classes.
  * @throws AeronError INVALID_ARGUMENT.
  */
 export function checkDuplicatePackage(value: unknown, ...classes: readonly { readonly prototype: object }[]): void {
@@ -18,7 +19,7 @@ export function checkDuplicatePackage(value: unknown, ...classes: readonly { rea
     throw new AeronError(
       'INVALID_ARGUMENT',
       joinMessages([
-        withFields`duplicate @aeron package: the object was created by a second copy: class=${name}.`,
+        withFields`duplicate @aeron package: the object was created by a second copy of the package: class=${name}.`,
         'Install each package only once (npm dedupe), and do not bundle only some of them',
       ]),
     );

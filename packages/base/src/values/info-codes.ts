@@ -3,11 +3,11 @@
 import { widenStrings } from './widen-strings.ts';
 
 /**
- * The codes of log messages with the level `info`. Each is a state change. Per-message and per-session events belong in
- * the event log or in a counter.
+ * The codes of log messages with the level `info`. Each reports a state change. Per-message and per-session events
+ * belong in the event log or in a counter.
  */
 export const INFO_CODES = /* @__PURE__ */ widenStrings({
-  // Any component.
+  // Logged by any component.
   STARTED: "A component started. The message gives the component's version, addresses and directories.",
   STOPPING: 'A process or a member began a graceful shutdown. The message gives the reason.',
   STOPPED: 'A component stopped. If it failed, an error precedes this log message.',
@@ -18,18 +18,18 @@ export const INFO_CODES = /* @__PURE__ */ widenStrings({
   PROBLEM_RESOLVED:
     'A problem was resolved. `problem` is the code that reported it, and `durationMs` is how long it lasted.',
 
-  // The media driver.
+  // Logged by the media driver.
   KEY_ACCEPTED: 'A driver accepted a trusted peer key from a new network address.',
   KEYS_CHANGED: 'A driver applied a change to its peers file, which lists the trusted keys.',
 
-  // The archive.
+  // Logged by the archive.
   RECORDING_STARTED: 'An archive started or extended a recording.',
   RECORDING_FINISHED: 'An archive stopped a recording.',
   RECORDING_CHANGED: 'An archive accepted a request to truncate, purge or replicate a recording, or to move segments.',
   RECOVERED: 'At startup, an archive completed operations that its previous run left unfinished.',
   RETENTION: 'Old recordings, snapshots or parts of the log were deleted, or would be in a dry run.',
 
-  // A member.
+  // Logged by a cluster member.
   TERM_JOINED: 'An election completed, and this member is now the leader or a follower.',
   TERM_LEFT: "A member left its leadership term because of a leadership transfer or a member's graceful shutdown.",
   MEMBER_STOPPED: 'Another member announced a graceful shutdown.',
@@ -40,18 +40,19 @@ export const INFO_CODES = /* @__PURE__ */ widenStrings({
   RESUMED: 'The cluster resumed after a suspension.',
   SNAPSHOT_STARTED: 'A member started a snapshot. SNAPSHOT_TAKEN or SNAPSHOT_FAILED follows.',
   SNAPSHOT_TAKEN: 'A member stored a snapshot.',
-  STATE_LOADED: 'A starting member loaded its state from disk. The message gives its snapshot and the end of its log.',
+  STATE_LOADED:
+    'A starting member loaded its state from disk. The message gives the loaded snapshot and the end position of the log.',
   EMPTY_START: 'A member started without data, because it is new or lost its disk.',
   RESTORED: 'A member started for the first time with data that a tool restored from a backup into its directory.',
   REPAIR_PROGRESS: 'A member completed a step in repairing its corrupt or missing data.',
   BACKUP_PROGRESS: 'A backup requested data from a member, or copied some data.',
-  BACKUP_STATE: 'A backup changed state: it started following the log, or is querying the members again.',
+  BACKUP_STATE: 'A backup changed state: it started to copy the live cluster log, or is querying the members again.',
   PAUSES:
-    'A member or a service had pauses of less than 1 s, or of less than 5 s soon after a LONG_PAUSE. A summary is logged once a minute.',
+    'A member or a service had short pauses, which are summarised once a minute. A pause is short if it is under 1 s, or under 5 s soon after a LONG_PAUSE warning.',
   CODE_CHANGED:
     "In development, a service's code was edited, or replaying the log produced results that differ from those of the previous run.",
   PATCH_VERSION_MISMATCH:
-    'A service is applying log entries that were written under another patch version than its own, as in a rolling upgrade or a rollback.',
+    'A service is applying log entries that a different patch version of the service wrote, as happens in a rolling upgrade or a rollback.',
   FEATURE_LEVEL: 'The feature level (the version of the built-in behaviour) of a typed service was raised.',
   PERMISSIONS_CHANGED:
     "A caller granted or revoked permissions, changed a topic's access, or removed another caller. This message is logged again whenever the cluster log is replayed.",

@@ -15,18 +15,21 @@ export type LogCode = AeronErrorCode | keyof typeof INFO_CODES;
 
 /** The first argument of the methods of a {@link Logger}. */
 export interface LogDetails {
-  /** The time of the event, in ms since the Unix epoch. A message from another thread reaches the logger later. */
+  /**
+   * The time of the event, in ms since the Unix epoch. A message from another thread may reach the logger after this
+   * time.
+   */
   readonly timeMs: number;
   readonly code: LogCode;
   /** The source of the message, such as `driver`, `archive`, `consensus`, `service` or `gateway`. */
   readonly component: string;
   /** The cluster member that logged the message, once it knows its id. */
   readonly memberId?: number | undefined;
-  /** The values that the message names. */
+  /** The `name=value` pairs of the message, as structured data. */
   readonly fields: LogFields;
-  /** The name of the error, if the message reports one that an `errorHandler` would get. */
+  /** The error's `name`. Set only if the message reports an error that an `errorHandler` would receive. */
   readonly errorName?: string | undefined;
-  /** The stack of the root cause, if an error is unexpected or comes from a service. A warning has none. */
+  /** The stack trace of the root cause. Set only for an error that is unexpected or comes from a service. */
   readonly stack?: string | undefined;
 }
 
@@ -52,7 +55,7 @@ const SETTINGS_LIMITS: TextLimits = { maxLength: 65_536, maxLineCount: 1024 };
 const MAX_NAME_LENGTH = 100;
 const MAX_FIELD_COUNT = 32;
 const FIELD_LIMITS: TextLimits = { maxLength: 1024, maxLineCount: 8 };
-/** These causes are deliberate, so their stack trace is not useful. */
+/** A termination that one of these errors caused is deliberate, so no stack trace is logged for it. */
 const EXPECTED_ERROR_CODES = [
   'CONFIGURATION',
   'FORMAT_TOO_NEW',
@@ -61,10 +64,10 @@ const EXPECTED_ERROR_CODES = [
   'CLUSTER_APP_VERSION',
 ] as const;
 
-/** The syslog priorities that journald takes from the start of a line. See sd-daemon(3). */
+/** The line prefixes from which journald reads the syslog priority. See sd-daemon(3). */
 const JOURNAL_PREFIXES: Readonly<Record<LogLevel, string>> = { info: '<6>', warn: '<4>', error: '<3>' };
 
-/** Returns a logger that passes whole log messages to one function. */
+/** Returns a logger that calls `write` for every level, with the level, details and text in one object. */
 export function loggerFromSink(write: (record: LogMessage) => unknown): Logger {
   const at = (level: LogLevel) => (details: LogDetails, message: string) => write({ ...details, level, message });
   return { info: at('info'), warn: at('warn'), error: at('error') };
@@ -98,8 +101,8 @@ function boundedFields(fields: LogFields): LogFields {
 
 export function errorLogMessage(error: Error, component: string, timeMs: number): LogMessage {
   const { code, category } = isAeronError(error) ? error : ({ code: 'AERON', category: 'ERROR' } as const);
-  // The end of an outage is logged as info. The notice is an error object only so that it reaches the error handler
-  // that was told of the outage.
+  // The end of an outage is logged as info. It is an Error only so that it reaches the same error handler as the outage
+  // itself.
   const level = code.endsWith('_REACHABLE') ? 'info' : category === 'WARN' ? 'warn' : 'error';
   const message = String(error.message);
   const fields = isAeronError(error) ? { ...error.fields } : {};

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Defines loopback addresses. Three security checks use stricter definitions of their own: `allowsPlaintext` for
+ * Detects loopback addresses. Three security checks use stricter definitions of their own: `allowsPlaintext` for
  * gateways and their clients, `OWN_HOST_HEADER` for aeron-view, and `QUOTA_EXEMPT_ADDRESS` for the quotas of peers.
  */
 
 const LOOPBACK_IPV4 = /^127(\.(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)){3}$/;
-/** `::1`, and 127.0.0.0/8 mapped to IPv6, as `URL` writes them. */
+/** Matches `::1` and the IPv4-mapped form of 127.0.0.0/8, in the notation to which `URL` normalises them. */
 const LOOPBACK_IPV6 = /^\[::(1|ffff:7f[\da-f]{2}:[\da-f]+)\]$/;
 const IPV6 = /^\[?([\da-f]*:[\da-f:.]+)(%[^\]]+)?\]?$/i;
 
 /**
- * Whether a host is `localhost`, an address of 127.0.0.0/8, or `::1`. An IPv6 address may have any notation, and
- * brackets. No name is looked up.
+ * Whether a host is `localhost`, an address of 127.0.0.0/8, or `::1`. An IPv6 address may be in any notation, with or
+ * without brackets. No DNS lookup is made.
  */
 export function isLoopback(host: string): boolean {
   const ipv6 = IPV6.exec(host)?.[1];
@@ -21,7 +21,7 @@ export function isLoopback(host: string): boolean {
   try {
     return LOOPBACK_IPV6.test(new URL(`http://[${ipv6}]`).hostname);
   } catch {
-    return false; // not an address
+    return false; // not a valid IPv6 address
   }
 }
 

@@ -4,10 +4,10 @@
  * parse a value out of a sentence, where a space in a path or a peer's input would mislead the parser.
  */
 
-/** The values that a message names, such as `{ peerId: 2, path: '/data/My Orders' }`. */
+/** The `name=value` pairs of a message, such as `{ peerId: 2, path: '/data/My Orders' }`. */
 export type LogFields = Readonly<Record<string, string | number | boolean>>;
 
-/** A message together with the values that it names. */
+/** A message's text, together with its `name=value` pairs as structured data. */
 export interface TextWithFields {
   /** The whole human-readable message. */
   readonly text: string;
@@ -15,12 +15,12 @@ export interface TextWithFields {
   readonly fields: LogFields;
 }
 
-/** The message of an error or a log line. A plain string has no fields, whatever it contains. */
+/** The message of an error or a log line. A plain string has no fields, even if it contains `name=value`. */
 export type MessageText = string | TextWithFields;
 
 const NO_FIELDS: LogFields = /* @__PURE__ */ Object.freeze({});
 const NAME_CHARACTER = /[\w.-]/;
-/** For each template, the name that precedes each of its values. */
+/** Caches, for each template, the field name (`name=`) that precedes each interpolated value. */
 const namesByTemplate = /* @__PURE__ */ new WeakMap<TemplateStringsArray, readonly (string | undefined)[]>();
 
 class FieldMessage implements TextWithFields {
@@ -79,7 +79,7 @@ export function joinMessages(messages: readonly MessageText[], separator = ' '):
   return new FieldMessage(messages.map(plainText).join(separator), fields);
 }
 
-/** The text of a message, for an output that has no fields, such as a terminal or the wire. */
+/** Returns only the text of a message, for outputs without structured fields, such as a terminal or the network. */
 export function plainText(message: MessageText): string {
   return hasFields(message) ? message.text : message;
 }
@@ -89,7 +89,10 @@ export function fieldsOf(message: MessageText): LogFields {
   return hasFields(message) ? message.fields : NO_FIELDS;
 }
 
-/** Whether a value is a `TextWithFields`. It checks the shape, because a message loses its class between threads. */
+/**
+ * Whether a value is a `TextWithFields`. It checks the shape, because an object loses its class when it is posted to
+ * another thread.
+ */
 function hasFields(value: unknown): value is TextWithFields {
   return typeof value === 'object' && value !== null && 'fields' in value && 'text' in value;
 }

@@ -3,7 +3,7 @@
 // because one properties file can serve a driver, a client and an archive. But a name that differs from a known name by
 // only a letter or two is treated as a mistake.
 
-/** Number of letters that may be missing, added or replaced. */
+/** The maximum number of missing, added or replaced letters for which a name counts as a misspelling. */
 const MAX_DISTANCE = 2;
 
 export interface MisspeltName {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Makes text safe to print. Any peer can choose a channel, a label or part of an error, and such text is stored and
- * printed.
+ * Makes text safe to print. Channels, labels and parts of error messages can come from an untrusted peer, and are
+ * stored and printed.
  */
 
 /**
@@ -32,14 +32,14 @@ function escaped(unit: string): string {
 
 /** The size limits of a string. */
 export interface TextLimits {
-  /** In UTF-16 code units, as `length` counts. */
+  /** The maximum length in UTF-16 code units, as in `String.length`. */
   readonly maxLength: number;
   readonly maxLineCount: number;
 }
 
 /** The limits for a message or a stack trace. The line count is limited too, because each logged line gets a prefix. */
 const ERROR_TEXT_LIMITS: TextLimits = { maxLength: 4096, maxLineCount: 32 };
-/** The space for the note that replaces the middle of a string. */
+/** The length reserved for the note "[N characters omitted]", which replaces the middle of a string. */
 const ELISION_NOTE_LENGTH = 64;
 
 /** Removes the middle of a long string. The end is kept, because it contains an error's advice or the stack frames. */

@@ -7,8 +7,8 @@
 import { AeronError } from './aeron-error.ts';
 
 /**
- * A length of time. It is either a string with a unit (`'500ms'`, `'30s'`, `'15m'`, `'12h'`, `'7d'`) or a number. A
- * number has the unit in the option's name, or is in ms if the name has no unit.
+ * A length of time. It is either a string with a unit (`'500ms'`, `'30s'`, `'15m'`, `'12h'`, `'7d'`) or a number. For a
+ * number, the option's name gives the unit, as in `timeoutNs`. If the name has no unit, the number is in ms.
  */
 export type Duration = number | string;
 
@@ -33,7 +33,7 @@ const DURATION_UNITS = [
   ['ns', 1],
 ] as const;
 
-/** Units that are parsed but never written, because Java Aeron does not know them. */
+/** Units that are parsed but never used in output, because Java Aeron cannot parse them. */
 const LONG_DURATION_UNITS = [
   ['d', 86_400e9],
   ['h', 3600e9],
@@ -62,8 +62,9 @@ export function parseSize(text: string): number | undefined {
 /**
  * Parses a duration in the format of the settings, such as `500ms` or `7d`.
  *
- * @returns ns; undefined unless `text` is digits with an optional `ns`, `us`, `ms`, `s`, `m`, `h` or `d`, or if the
- * value does not fit into an int64. The default unit is ns. Above 2^53 ns (104 days) the value is rounded.
+ * @returns the duration in ns, or undefined if `text` is malformed or the value exceeds an int64. The format is digits
+ *   with an optional `ns`, `us`, `ms`, `s`, `m`, `h` or `d`. The default unit is ns. Above 2^53 ns (104 days) the value
+ *   is rounded.
  * @source agrona/SystemUtil
  */
 export function parseDurationNs(text: string): number | undefined {
@@ -73,8 +74,8 @@ export function parseDurationNs(text: string): number | undefined {
 }
 
 /**
- * Like `parseDurationNs`, but the result is in ms, and so is a number without a unit. The result is rounded up, so that
- * a short limit does not become 0.
+ * Like `parseDurationNs`, but returns ms, and treats a number without a unit as ms. The result is rounded up, so that a
+ * short limit does not become 0.
  */
 export function parseDurationMs(text: string): number | undefined {
   const durationNs = parseDurationNs(/^\d+$/.test(text) ? `${text}ms` : text);
@@ -87,7 +88,7 @@ export function parseDurationMs(text: string): number | undefined {
  * @throws AeronError INVALID_ARGUMENT for a malformed string.
  */
 export function toMilliseconds(name: string, value: Duration): number;
-/** As above, but returns undefined if the option is absent. */
+/** Converts an optional duration option to ms. Returns undefined if the option is absent. */
 export function toMilliseconds(name: string, value: Duration | undefined): number | undefined;
 export function toMilliseconds(name: string, value: Duration | undefined): number | undefined {
   return typeof value === 'string'
@@ -101,7 +102,7 @@ export function toMilliseconds(name: string, value: Duration | undefined): numbe
  * @throws AeronError INVALID_ARGUMENT for a malformed string.
  */
 export function toByteCount(name: string, value: Size): number;
-/** As above, but returns undefined if the option is absent. */
+/** Converts an optional size option to bytes. Returns undefined if the option is absent. */
 export function toByteCount(name: string, value: Size | undefined): number | undefined;
 export function toByteCount(name: string, value: Size | undefined): number | undefined {
   return typeof value === 'string' ? (parseSize(value) ?? throwInvalidQuantity(name, value, SIZE_FORMS)) : value;

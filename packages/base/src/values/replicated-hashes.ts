@@ -3,8 +3,8 @@
  * The hashes that the members of a cluster store, or compare with each other. They detect accidental errors, and are no
  * defence against an attacker.
  *
- * No result may ever change. Otherwise members with different builds would disagree, and a member would reject its own
- * log. The test beside this file has test vectors for each function.
+ * The output of these functions must never change. Otherwise members with different builds would disagree, and a member
+ * would reject its own log. The test beside this file has test vectors for each function.
  */
 
 const MULTIPLIER = 0x9e3779b1;
@@ -43,7 +43,7 @@ export function mixHashString(hash: number, text: string): number {
   return result;
 }
 
-/** A hash from 1 to 2^52 of the bytes from `start` to `end`. */
+/** Hashes the bytes from `start` to `end`. The result is between 1 and 2^52. */
 export function hashOfKey(bytes: Uint8Array, start: number, end: number): number {
   let low = 1;
   let high = 2;
@@ -54,11 +54,11 @@ export function hashOfKey(bytes: Uint8Array, start: number, end: number): number
   return 1 + (high >>> 12) * TWO_POW_32 + (low >>> 0);
 }
 
-// The divergence check uses the following hashes for the entries and the outputs of all services.
+// The divergence check uses the following hashes for the log entries and outputs of all services.
 
 /**
- * Adds a 32-bit word to a digest. The step is a bijection of `hash`, so two digests that differ stay different as long
- * as they get the same input.
+ * Adds a 32-bit word to a digest. Two digests that differ still differ after the same word is added to both, because
+ * the step is reversible.
  */
 export function digestWord(hash: number, word: number): number {
   const product = Math.imul((hash ^ word) + 1, MULTIPLIER);
@@ -69,7 +69,7 @@ export function digestLong(hash: number, value: number | bigint): number {
   if (typeof value === 'bigint') {
     return digestWord(digestWord(hash, Number(BigInt.asIntN(32, value))), Number(value >> 32n));
   }
-  // This is `digestWord` for the low and the high half, inlined.
+  // Equivalent to calling `digestWord` on the low 32 bits and then the high 32 bits, but inlined.
   const low = Math.imul((hash ^ value) + 1, MULTIPLIER);
   const high = Math.imul((low ^ (low >>> 15) ^ Math.floor(value / TWO_POW_32)) + 1, MULTIPLIER);
   return high ^ (high >>> 15);
@@ -78,7 +78,7 @@ export function digestLong(hash: number, value: number | bigint): number {
 /** The largest range that `digestBytes` takes. Larger ranges are hashed by native code instead. */
 export const MAX_DIGEST_BYTES = 255;
 
-/** Adds a range to a digest: its length, its little-endian words, and then the remaining bytes. */
+/** Adds a byte range to a digest: first its length, then its little-endian words, then the remaining bytes. */
 export function digestView(hash: number, view: DataView, offset: number, length: number): number {
   const end = (offset + length) | 0;
   let result = digestWord(hash, length);

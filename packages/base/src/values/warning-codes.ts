@@ -3,14 +3,14 @@
 import { widenStrings } from './widen-strings.ts';
 
 /**
- * The codes of warnings, and of the reasons why a member is not ready. Each row is the condition under which its code
- * may be reported. A message must claim no more than that, and must word any other cause as possible. See
- * docs/internals/testing.md#testing-advice.
+ * The codes of warnings, and of the reasons why a member is not ready. Each row states the condition under which its
+ * code may be reported. A message may state only that condition as fact. It must describe any other cause as a
+ * possibility. See docs/internals/testing.md#testing-advice.
  *
  * These rows are separate from `ERROR_CODES`, so that a bundle for browsers does not carry their descriptions.
  */
 export const WARNING_CODES = /* @__PURE__ */ widenStrings({
-  // Any client.
+  // Reported by any client.
   NOT_DELIVERED:
     'A connected receiver did not acknowledge the last messages of a stream, and may not have received them.',
   CLUSTER_UNREACHABLE:
@@ -18,7 +18,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   CLUSTER_REACHABLE: 'The cluster is reachable again after CLUSTER_UNREACHABLE.',
   LIMIT_REACHED: 'A peer exceeded a resource limit. The message names the limit, the peer and the setting.',
 
-  // Startup and shutdown of any component.
+  // Reported by any component at startup or shutdown.
   SETTING_NOT_APPLIED:
     'A setting or a default has no effect, or was replaced by another value. The message gives the reason.',
   THREAD_MODULE_MISSING:
@@ -28,13 +28,14 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   CLEANUP_FAILED: 'A cleanup step failed during driver shutdown. The message names the step.',
   LOG_DROPPED: 'Log messages were dropped because the output was full or closed, or the logger threw or was blocked.',
   ERROR_LOG_UNAVAILABLE: 'An error could not be recorded in the error log, which is full or closed.',
-  WEAK_DURABILITY: "Durability is not guaranteed. The archive may not sync and verify the cluster's recordings.",
+  WEAK_DURABILITY:
+    "Durability is not guaranteed, because the archive might not sync and verify the cluster's recordings.",
   PUBLIC_WITHOUT_KEYS: 'A driver without encryption keys is listening on a public address.',
 
-  // The media driver.
+  // Reported by the media driver.
   LARGE_DATAGRAMS_DROPPED: 'A large datagram was lost repeatedly, while small ones arrived.',
   SUBSCRIBER_BLOCKING:
-    'A subscriber has not read for 30 s, and its flow control window is at least three quarters full.',
+    'A subscriber has read no messages for 30 s, and its flow control window is at least three quarters full.',
   MULTICAST_INTERFACE: 'The interface of a multicast channel became unavailable, or is available again.',
   IMAGE_REJECTED: 'A receiver rejected a stream from this driver.',
   NAME_UNRESOLVED: 'The latest lookup of a host name failed.',
@@ -55,7 +56,7 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   SECURITY_NEWER_PEER: 'A handshake uses the format of a newer release.',
   SECURITY_SEND_FAILED: 'The operating system failed to send a handshake or a keepalive.',
 
-  // The archive and its client.
+  // Reported by the archive and its client.
   ARCHIVE_REACHABLE: 'The archive is reachable again after ARCHIVE_DISCONNECTED.',
   ARCHIVE_STALLED: 'An archive thread has sent no heartbeat for 5 s, because the thread or its disk is hung.',
   READER_AHEAD:
@@ -63,14 +64,14 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   RECORDING_INTERRUPTED:
     'The recording of a publication with `autoRecover` stopped, or the archive failed to acknowledge it. Offers are blocked until the recording resumes.',
   LIVE_NOT_JOINED:
-    'A reader caught up with a recording, but cannot switch to the live stream, because that stream has not arrived on the live channel.',
+    'A reader caught up with a recording, but cannot switch to the live stream, because the reader is not receiving that stream on the live channel.',
   NO_FILE_LOCKS: "The file system that holds a consumer's checkpoint does not support locks.",
   REQUEST_REJECTED: 'A server rejected an invalid or unauthorised request. It continues to serve other requests.',
   CONTROL_SESSION_CLOSED: 'An archive closed a control session that the client had not closed.',
   RETENTION_DELAYED: 'Retention cannot yet delete data that exceeds the retention limits.',
   ENDPOINT_UNAVAILABLE: 'A server failed to open a configured endpoint.',
 
-  // A member is waiting for other members.
+  // Reported while a member waits for other members.
   ADDRESS_MISCONFIGURED:
     'At startup, a member or backup found a misconfigured address, such as its own host name resolving to loopback. The `doctor` command runs the same checks before startup.',
   WAITING_FOR_MEMBERS:
@@ -78,22 +79,22 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   WAITING_FOR_RESTORE:
     'This member was restored from a backup, and is waiting for contact with a majority of members restored from the same backup.',
   RESTORE_MISMATCH:
-    'This member was restored from a backup, but too many voters are running without having been restored from that backup, so the restored members cannot form a majority.',
+    'This member was restored from a backup, but the restored members cannot form a majority: too many running voters were not restored from that backup.',
   MAJORITY_LOST: 'A majority of the voters lost their data. The cluster cannot recover without an operator.',
   NO_INTACT_COPY:
     "This member's data is corrupt. All other voters responded, and none has an intact copy to repair it from.",
   QUORUM_UNREACHABLE:
-    'For 5 s, this member had no contact with a leader or with the voters in `unreachableIds`, and the remaining voters are not a majority.',
+    'For 5 s, this member could reach neither a leader nor the voters in `unreachableIds`. The remaining voters are not a majority.',
   NO_LEADER:
     'For 5 s, this member had contact with a majority of the voters, but not with a leader. The message says what the member is waiting for.',
   MOVED_MEMBER_ISOLATED: 'This member changed its address, and has not reached any other member since it started.',
-  JOIN_UNKNOWN_MEMBER: 'A new member was contacted by a member that `aeron.cluster.join` does not list.',
+  JOIN_UNKNOWN_MEMBER: 'A joining member was contacted by a member that is not listed in `aeron.cluster.join`.',
 
-  // A running member.
+  // Reported by a running member.
   DEV_NODE_FAILED: 'A node of a development cluster was killed, or exited with an error.',
   MEMBER_FAILING: 'This member keeps throwing errors and is making no progress.',
   CLUSTER_CLOCK:
-    "A member's wall clock is skewed, or its messages arrive seconds late. Check time synchronisation on that machine. If its clock is correct, cluster time is still ahead because of an earlier clock skew. Also logged when cluster time jumps ahead by more than a day, which needs no action if the cluster was down for that long.",
+    "A member's wall clock is skewed, or its messages arrive seconds late. Check time synchronisation on that machine. If that clock is correct, an earlier clock skew has left cluster time ahead of real time. This warning is also logged when cluster time jumps ahead by more than a day. That needs no action if the cluster was down for that long.",
   CLUSTER_ELECTION: 'A member started an election. The message gives the reason. Investigate if this happens often.',
   MEMBER_UNREACHABLE:
     'The leader cannot reach the member `peerId`, and that member did not shut down gracefully within the last minute.',
@@ -115,13 +116,13 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   FILE_CORRUPT: 'A file was unreadable or corrupt. The message says whether it was replaced.',
   BACKUP_NO_SOURCE: 'No member is currently sending the log to this backup.',
 
-  // A service.
+  // Reported by or about a clustered service.
   SERVICE_STALLED: 'A service exceeded the timeout for one log entry. It may still finish.',
   SERVICE_LAGGING: 'A service has not applied entries that were committed seconds ago.',
   SNAPSHOT_VERSION_OVERRIDDEN:
     'A member is loading a snapshot or replaying a log that requires a newer service version, because `aeron.cluster.accept.snapshot.version` allows it.',
   SERVICE_VERSION_MISMATCH:
-    'A service is applying entries that were appended under another service version than its own. It is logged as a warning only if the major or minor version differs.',
+    'A service is applying entries that a different version of the service appended. This is logged as a warning only if the major or minor version differs.',
   SERVICE_UNKNOWN_SESSION: 'The log contains a close event for a session that is not open in the service.',
   SERVICE_NOT_ANNOUNCED: 'A member could not yet announce the deployed version of its typed service to the cluster.',
   SERVICE_HEAP_SMALL:
@@ -131,13 +132,13 @@ export const WARNING_CODES = /* @__PURE__ */ widenStrings({
   // Topics.
   TOPIC_SETTINGS_DIFFER: 'A topic already exists with settings that differ from those the application specified.',
   CONSUMER_TAKEN_OVER:
-    'A consumer instance lost its exclusive consumer to another instance before it stopped cleanly. Messages may be redelivered.',
+    'Another instance took over an exclusive consumer before the previous instance had stopped cleanly. Messages may be redelivered.',
   MESSAGE_FAILED:
     'A worker or a sink failed to process a message. The warning says whether the message will be redelivered.',
   MESSAGES_EXPIRED: 'Retention deleted messages that workers had not acknowledged.',
   SINK_INTERRUPTED: 'A call from a sink to the cluster failed, and the sink is retrying.',
 
-  // The gateway.
+  // Reported by the gateway.
   TOKENS_REJECTED: 'The gateway rejected tokens, or requests without a token. A summary is logged once a minute.',
   GATEWAY_KEYS: 'The gateway cannot fetch, read or use some keys or certificates.',
 });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Isolates the values of an application's `AsyncLocalStorage` between the calls of a handler. */
+/** Keeps an application's `AsyncLocalStorage` values from leaking from one handler call to the next. */
 import { nodeModule } from '../values/node-module.ts';
 
 interface Scope {

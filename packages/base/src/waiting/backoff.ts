@@ -11,9 +11,7 @@ export class Backoff {
     this.#current = min;
   }
 
-  /**
-   * Returns the next delay. @param randomInt32 a random number from the platform, for jitter: 50 to 100 % of the delay.
-   */
+  /** Returns the next delay. @param randomInt32 if given, adds jitter: the result is 50 to 100 % of the delay. */
   next(randomInt32?: number): number {
     const delay = this.#current;
     this.#current = Math.min(2 * delay, this.#max);

@@ -20,7 +20,7 @@ export class DeadlineTimer {
   #keepAlive = false;
   #handle: unknown;
 
-  /** @param expire fails the calls that are overdue, and calls `fireBy` for each of the others. */
+  /** @param expire called when the timer fires. It must fail the expired calls, and call `fireBy` for all others. */
   constructor(dependencies: TimerDependencies, expire: (nowNs: number) => void) {
     this.#dependencies = dependencies;
     this.#onDue = () => {

@@ -10,16 +10,16 @@ import type { NanoClock, Scheduler } from './time.ts';
 /** How long calls and polls may run back to back before they must yield to the event loop. */
 export const TIME_SLICE_NS = 1_000_000;
 /**
- * The maximum number of steps between two clock reads. A read costs as much as a short call, so the clock is read less
- * often while steps are fast.
+ * The maximum number of calls or polls between two clock reads. Reading the clock costs as much as a short call, so it
+ * is read less often while calls are fast.
  */
 const MAX_STRIDE = 16;
 const FAST_STRIDE_NS = TIME_SLICE_NS / 4;
 
 /**
- * The number of steps until the next clock read.
+ * Returns the number of calls or polls until the clock is read again.
  *
- * @param elapsedNs the time that the last `stride` steps took.
+ * @param elapsedNs the time that the last `stride` calls or polls took.
  */
 export function nextStride(stride: number, elapsedNs: number): number {
   return elapsedNs < FAST_STRIDE_NS ? Math.min(2 * stride, MAX_STRIDE) : 1;
@@ -41,7 +41,7 @@ export class EventLoopYielder {
     this.#sinceNs = this.#lastReadNs = clock.nanoTime();
   }
 
-  /** Counts a step. @returns a promise to await if the time slice is used up; otherwise undefined. */
+  /** Counts one call. @returns a promise to await if the time slice is used up; otherwise undefined. */
   yieldIfDue(): Promise<void> | undefined {
     return --this.#countdown > 0 ? undefined : this.#check();
   }
@@ -81,10 +81,7 @@ export class EventLoopYielder {
   }
 }
 
-/**
- * This is separate from `settleFairly`, because a closure inside `settleFairly` would make every call of `settleFairly`
- * allocate.
- */
+/** A separate function, because a closure inside `settleFairly` would make every call of it allocate. */
 function settleAfter<T>(nextIteration: Promise<void>, result: Promise<T>): Promise<T> {
   return result.finally(() => nextIteration);
 }

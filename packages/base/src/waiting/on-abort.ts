@@ -7,7 +7,7 @@ const events = nodeModule<typeof import('node:events')>('node:events');
  * Calls `listener` when the signal fires. Does nothing for a signal that has already fired.
  *
  * An application may use one signal for any number of pending calls. Node would warn of a leak at the eleventh
- * listener, so the limit is removed.
+ * listener, so this function removes the signal's listener limit.
  *
  * @returns a function that removes the listener.
  */

@@ -8,16 +8,13 @@ import { DeadlineTimer } from './deadline-timer.ts';
 import { onAbort } from './on-abort.ts';
 import type { NanoClock, Scheduler } from './time.ts';
 
-/**
- * The delay between two scans for expired calls is at least this time, multiplied by the number of pending calls. That
- * bounds the CPU time of the scans.
- */
+/** The minimum delay between two scans for expired calls, per pending call. It bounds the CPU time of the scans. */
 const SCAN_DELAY_PER_CALL_NS = 1000;
 
 export interface PendingCall {
   /** Identifies the call. Keys are compared as in a `Map`. */
   readonly key: unknown;
-  /** The time at which the call expires. The owner of the table may postpone this deadline. */
+  /** The time at which the call expires. The code that added the call may postpone it. */
   deadlineNs: number;
   readonly signal?: AbortSignal | undefined;
   reject(reason: unknown): void;
@@ -40,16 +37,16 @@ interface PendingCallsOwner<Call> {
 export class PendingCalls<Call extends PendingCall> {
   readonly #owner: PendingCallsOwner<Call>;
   /**
-   * Maps each key to an index in `#slots`. If the Map held the calls themselves, they would live long enough to move to
-   * V8's old generation. The reason is that V8 replaces a Map's internal table after many removals, and each old table
-   * keeps its values and the next table alive until a full collection.
+   * Maps each key to an index in `#slots`. Storing the calls in the Map itself would promote them to V8's old
+   * generation: after many removals, V8 replaces a Map's internal table. Each old table then keeps its values and its
+   * successor alive until a full garbage collection.
    */
   readonly #slotByKey = new Map<unknown, number>();
   readonly #slots: (Call | undefined)[] = [];
   readonly #freeSlots: number[] = [];
   /**
-   * The calls of each abort signal. The calls of a signal share one listener, because Node searches all listeners
-   * whenever a listener is added.
+   * The pending calls, grouped by abort signal. Each group shares one listener, because Node searches all of a signal's
+   * listeners whenever one is added.
    */
   readonly #signals = new Map<AbortSignal, { readonly calls: Set<Call>; readonly removeListener: () => void }>();
   readonly #timer: DeadlineTimer | undefined;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The timers and clocks of the runtime, for all code that runs in a thread of the application. A test of the
- * application may fake the globals, but remote peers still run in real time. So the functions are looked up once, when
- * this module loads.
+ * The timers and clocks of the runtime, for all code that runs in a thread of the application. The application's tests
+ * may replace the global timers with fakes, but remote peers still run in real time. So the functions are looked up
+ * once, when this module loads.
  */
 import { nodeModule } from '../values/node-module.ts';
 
 /**
- * Returns the original of a global that was faked before this module was loaded. Jest, Vitest and Sinon all use
- * `@sinonjs/fake-timers`, whose fakes refer to their originals in this way.
+ * Returns the real implementation of a global, even if a test faked it before this module was loaded. Jest, Vitest and
+ * Sinon all use `@sinonjs/fake-timers`, which stores each original as `fake.clock._<name>`.
  */
 export function originalGlobal<Value>(name: string, value: Value): Value {
   return (value as { readonly clock?: Record<string, Value> } | undefined)?.clock?.[`_${name}`] ?? value;
@@ -23,7 +23,7 @@ function bound<Name extends keyof typeof globalThis>(owner: typeof globalThis, n
   return originalGlobal(name, owner[name])?.bind(globalThis);
 }
 
-/** A scheduled callback of `setImmediate`. */
+/** The handle that `setImmediate` returns. */
 export interface Immediate {
   ref(): this;
   unref(): this;
@@ -40,7 +40,7 @@ export const realTime = {
   clearTimeout: bound(timers, 'clearTimeout'),
   setInterval: bound(timers, 'setInterval'),
   clearInterval: bound(timers, 'clearInterval'),
-  /** Undefined in a browser. The type is written out so that it does not depend on Node's typings. */
+  /** Undefined in a browser. The type is declared explicitly, so that it does not depend on Node's typings. */
   setImmediate: bound(timers, 'setImmediate') as (callback: () => void) => Immediate,
   clearImmediate: bound(timers, 'clearImmediate') as (immediate: Immediate | undefined) => void,
   queueMicrotask: bound(globalThis, 'queueMicrotask'),

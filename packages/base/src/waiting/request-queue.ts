@@ -14,21 +14,20 @@ import { realTime } from './real-time.ts';
 import { ResponseProgress } from './response-progress.ts';
 import { type NanoClock, NS_PER_MS } from './time.ts';
 
-/** A request fails once the service has closed this many sessions instead of responding. */
+/** A request fails after the service has closed the session this many times without responding to the request. */
 const MAX_SESSION_CLOSES = 3;
 /**
  * If a query was pending this long while the previous leader was still connected, the query may have blocked the
- * service, and is not retried on the next leader.
- * The value is above 5 s, because the stream to a dead leader stays connected that long. It is below 10 s, because a
- * leader with a blocked service keeps running at least that long.
+ * service, and is not retried on the next leader. The value is above 5 s, because a crashed leader still appears
+ * connected for 5 s. It is below 10 s, because a leader with a blocked service keeps running for at least 10 s.
  */
 const POISON_QUERY_AFTER_NS = 7e9;
 
 /** A protocol in which one message can carry several requests or responses. */
 export interface Envelope {
-  /** The maximum total length of items that share a message. */
+  /** The maximum total length in bytes of the requests that are packed into one message. */
   readonly maxListLength: number;
-  /** Packs the items into one message. The result is valid until the next call. */
+  /** Packs several requests into one message. The result is valid until the next call. */
   pack(items: readonly Uint8Array[]): Uint8Array;
   /** Calls `onResponse` for each response in a message. */
   unpack(data: Bytes, onResponse: (id: number, response: unknown) => void): void;
@@ -39,8 +38,8 @@ export interface RequestLimits {
   readonly signal: AbortSignal | undefined;
   readonly timeoutMs: number;
   /**
-   * The user's timeout option as `name=value`, for the error message. Set if `timeoutMs` is only what remains of that
-   * timeout.
+   * The user's timeout option as `name=value`, for the error message. Set if part of that timeout has already elapsed,
+   * so that `timeoutMs` is only the remainder.
    */
   readonly timeoutOptionText?: MessageText | undefined;
   /** Whether the timeout restarts whenever an earlier request of this client gets a response. */
@@ -55,13 +54,13 @@ export interface RequestLimits {
    */
   readonly itemLength: number;
   /**
-   * Whether the request may still be sent after the cluster's incarnation has changed. That is safe if its response
-   * tells the caller what was lost.
+   * Whether the request may still be sent after the cluster's incarnation has changed. That is safe if the response
+   * tells the caller which writes the new incarnation has lost.
    */
   readonly survivesIncarnation?: boolean;
   /**
-   * Whether this is a long poll, which the service holds until the service has something to report. For a long poll, a
-   * long wait does not mean that the service hangs.
+   * Whether this is a long poll: the service delays the response until it has something to report. A long wait then
+   * does not mean that the service hangs.
    */
   readonly isLongPoll?: boolean;
 }
@@ -83,11 +82,11 @@ interface RequestQueueDependencies<Outgoing, Incoming> {
   offer(message: Outgoing, isQuery: boolean): number;
   /** The last time at which the stream to the leader was connected. */
   leaderSeenNs(): number;
-  /** Describes why responses don't arrive, as the end of an error message. Empty if the cause is unknown. */
+  /** Returns a suffix for the timeout error that explains why responses don't arrive. Empty if the cause is unknown. */
   describeStall(): MessageText;
   /** The largest message that the cluster accepts, if that is known. */
   maxLength(): number | undefined;
-  /** Called when a request completes, unless a request with a correlation key is still pending. */
+  /** Called when a request completes and no request with a correlation key remains pending. */
   onIdle?(): void;
 }
 
@@ -110,10 +109,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   /** The sequence number of the earliest request that got a response since the last poll. */
   #completedSequence = Number.POSITIVE_INFINITY;
   #keyedCount = 0;
-  /**
-   * Whether a microtask is scheduled to send the unsent requests. Items that are added before the microtask runs share
-   * a message.
-   */
+  /** Whether a microtask is scheduled to send the unsent requests. Requests added before it runs can be batched. */
   #isCollecting = false;
 
   constructor(dependencies: RequestQueueDependencies<Outgoing, Incoming>) {
@@ -148,7 +144,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     return this.#calls.nextDeadlineNs;
   }
 
-  /** Whether a request that may change the service waits for its response. */
+  /** Whether any pending request may change the state of the service. */
   get hasPendingCommands(): boolean {
     return this.#calls.all().some(({ idempotent, itemLength }) => !idempotent || itemLength > 0);
   }
@@ -163,7 +159,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     return (this.#dependencies.clock.nanoTime() - sinceNs) / NS_PER_MS;
   }
 
-  /** Whether an item with this key waits for its response. */
+  /** Whether a request with this key is pending, and is one that the envelope packs into a shared message. */
   hasItem(key: RequestKey): boolean {
     return (this.#calls.get(normalizeKey(key))?.itemLength ?? 0) > 0;
   }
@@ -195,7 +191,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     });
   }
 
-  /** Whether any request is still waiting to be sent. */
+  /** Whether any request has not been sent yet. */
   get hasUnsent(): boolean {
     return this.#unsentRequests.size > 0;
   }
@@ -218,9 +214,9 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
   }
 
   /**
-   * Queues the idempotent requests for a retry, ahead of later requests. A query that may have blocked the last
-   * leader's service fails instead, so that the query can't block the next leader too. Failing a command would not
-   * help: a command that has blocked the service is already in the log, so the next leader runs the command anyway.
+   * Queues the idempotent requests for a retry, ahead of later requests. A query that may have blocked the previous
+   * leader's service fails instead, so that it can't block the next leader too. Commands don't fail this way: a command
+   * that has blocked the service is already in the log, so the next leader runs it anyway.
    */
   requeueIdempotent(): void {
     for (const request of this.#calls.all()) {
@@ -280,13 +276,13 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
     if (typeof key !== 'number' && typeof key !== 'string' && typeof key !== 'bigint') {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`expected a key, or a function that matches the response: match=${key}`,
+        withFields`the match argument must be a correlation key or a predicate function: match=${key}`,
       );
     }
     if (this.#dependencies.correlationIdOf === undefined && this.envelope === undefined) {
       throw new AeronError(
         'INVALID_ARGUMENT',
-        withFields`a request by key requires the connect option correlationIdOf: key=${key}`,
+        withFields`matching a response by key requires the connect option correlationIdOf: key=${key}`,
       );
     }
     if (this.#calls.get(key) !== undefined) {
@@ -351,7 +347,7 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
 
   /**
    * Returns the requests that go into the next message: `first`, and as many of the following requests as fit. Only
-   * items, which are requests with an `itemLength` above 0, can share a message.
+   * requests with an `itemLength` above 0 can share a message.
    */
   #nextBatch(first: QueuedRequest): QueuedRequest[] {
     const requests = [first];
@@ -392,15 +388,17 @@ export class RequestQueue<Outgoing, Incoming extends { readonly data: Bytes }> {
       } catch (error) {
         this.#calls.fail(request, error);
       }
-      // A predicate may have aborted the next request. If that request has left the list, start again from the
-      // beginning.
+      // A predicate may have aborted the next request, which removes it from the list. If so, restart the search.
       request = next === undefined || next.list !== undefined ? next : this.#sentWithPredicate.first;
     }
     return undefined;
   }
 }
 
-/** Converts a small bigint key to a number. An SBE int64 field decodes `5` as `5n`, a different `Map` key. */
+/**
+ * Converts a small bigint key to a number, because SBE decodes an int64 as a bigint, and `5n` and `5` are different
+ * `Map` keys.
+ */
 function normalizeKey<Key>(key: Key): Key | number {
   return typeof key === 'bigint' && Number.isSafeInteger(Number(key)) ? Number(key) : key;
 }
@@ -411,7 +409,6 @@ function normalizeKey<Key>(key: Key): Key | number {
 /** Identifies the request that a message responds to. `1` and `1n` are the same key, and `'1'` is another. */
 export type RequestKey = number | bigint | string;
 
-/** A request whose response is pending. */
 class QueuedRequest implements PendingCall {
   readonly key: unknown;
   /** The number of this request among all requests of the client, in the order of the calls. */
@@ -420,12 +417,9 @@ class QueuedRequest implements PendingCall {
   deadlineNs = Number.POSITIVE_INFINITY;
   readonly signal: AbortSignal | undefined;
   readonly extendsTimeoutOnProgress: boolean;
-  /** Bytes, or an item of a list that the envelope packs. */
+  /** Either a complete message, or an item that the envelope packs into a shared message. */
   readonly message: unknown;
-  /**
-   * If `message` is an item that the envelope packs into a list, this is the upper bound of its packed length. It is 0
-   * if `message` is bytes.
-   */
+  /** The upper bound of the packed length, if the envelope packs `message` into a shared message. Otherwise 0. */
   readonly itemLength: number;
   readonly match: RequestKey | ((message: never) => boolean);
   readonly idempotent: boolean;
@@ -439,7 +433,7 @@ class QueuedRequest implements PendingCall {
   readonly reject: (reason: unknown) => void;
   /** The number of times that the service closed the session while this was the oldest pending request. */
   closeCount = 0;
-  /** When a query was last sent. */
+  /** When the request was last sent. Set only for queries. */
   sentAtNs = 0;
   list: RequestList | undefined;
   previous: QueuedRequest | undefined;

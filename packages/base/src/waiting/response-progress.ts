@@ -5,7 +5,7 @@
  * See docs/internals/consensus.md#admission.
  */
 
-/** The resolution of the records: all responses within a period of this length share one record. */
+/** The time resolution: all responses within a period of this length are stored as one entry. */
 const PERIOD_NS = 100_000_000;
 const MAX_PERIOD_COUNT = 1024;
 

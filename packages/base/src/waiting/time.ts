@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The clock and the scheduler that waiting code depends on. */
+/** The clock and scheduler interfaces, for code that waits or times out. */
 
 export const NS_PER_MS = 1_000_000;
 
@@ -13,7 +13,7 @@ export interface Scheduler {
   /**
    * Runs the callback in the next event loop iteration.
    *
-   * @param keepAlive whether the process stays alive for it; default true.
+   * @param keepAlive whether the process stays alive until the callback has run; default true.
    * @returns a handle for `cancel`.
    */
   soon(callback: () => void, keepAlive?: boolean): unknown;

@@ -72,8 +72,8 @@ export type CounterDetails = string | { readonly label: string; readonly key?: U
 /**
  * A client of a media driver.
  *
- * It is a Node event emitter of {@link AeronEvents}: `aeron.on('availableImage', (image) => …)`,
- * `await once(aeron, 'close')`. Listeners may call the client; handlers from the options may not.
+ * It is a Node event emitter of {@link AeronEvents}: `aeron.on('availableImage', (image) => …)`, `await once(aeron,
+ * 'close')`. Event listeners may call the client's methods. Handlers that are passed as options must not.
  *
  * @source aeron-client/Aeron
  */
@@ -122,19 +122,15 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   /**
    * Runs `program` with a client, and closes the client when `program` finishes. If the driver is lost, `signal`
-   * aborts, and `program` is called again with a new client once it has finished and the driver is back. So `program`
-   * needs no reconnect logic: it adds its publications and subscriptions, and works until the signal aborts.
+   * aborts, and `program` should finish. When the driver is back, `program` is called again with a new client. So
+   * `program` needs no reconnect logic: it adds its publications and subscriptions, and works until the signal aborts.
    *
    * The process stays alive during the run. Each time connecting times out, the error handler receives the error and
    * connecting is retried.
    *
-   * @example
-   * await Aeron.run({ signal }, async (aeron, signal) => {
-   *   const subscription = await aeron.addSubscription('aeron:ipc', 1001);
-   *   for await (const message of subscription.messages({ signal })) {
-   *     console.log(message.text());
-   *   }
-   * });
+   * @example await Aeron.run({ signal }, async (aeron, signal) => { const subscription = await
+   *   aeron.addSubscription('aeron:ipc', 1001); for await (const message of subscription.messages({ signal })) {
+   *   console.log(message.text()); } });
    * @param options `signal` cancels the run, not only connecting.
    * @returns the result of the program. Rejects with the program's error, unless the driver was lost.
    * @throws AeronError CNC_VERSION, CNC_CORRUPT; ConfigurationError; the signal's reason.
@@ -164,7 +160,10 @@ export class Aeron extends EventEmitter<AeronEvents> {
     }
   }
 
-  /** Whether the application or a fatal error closed the client, with all its publications and subscriptions. */
+  /**
+   * Whether the client is closed, by the application or by a fatal error. Its publications and subscriptions close with
+   * it.
+   */
   get isClosed(): boolean {
     return !this.#conductor.callbacks.guard.isActive;
   }
@@ -184,7 +183,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#config.platform;
   }
 
-  /** @internal The client's wait schedule, for the other packages of this project. */
+  /** @internal Schedules the client's pending asynchronous operations. For the other packages of this project. */
   get waitSchedule(): WaitSchedule {
     return this.#conductor.waitSchedule;
   }
@@ -194,7 +193,9 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#conductor.deliveries;
   }
 
-  /** @internal Whether driver events are pending, in which case the invoking agent should invoke this client now. */
+  /**
+   * @internal Whether events from the driver are unread. If so, the agent that runs this client should invoke it now.
+   */
   get hasDriverEvents(): boolean {
     return this.#conductor.hasDriverEvents;
   }
@@ -214,7 +215,9 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#conductor.proxy.clientId;
   }
 
-  /** Runs the client when the application calls `invoke()`. Undefined unless `useConductorAgentInvoker` is set. */
+  /**
+   * The invoker whose `invoke()` runs one duty cycle of the client. Undefined unless `useConductorAgentInvoker` is set.
+   */
   get conductorAgentInvoker(): AgentInvoker | undefined {
     return this.#runner.invoker;
   }
@@ -385,11 +388,9 @@ export class Aeron extends EventEmitter<AeronEvents> {
   /**
    * Adds a requester, which sends requests to a responder and receives the responses.
    *
-   * @example
-   * const channels = { requestChannel: 'aeron:ipc', requestStreamId: 10, responseStreamId: 11 };
-   * const prices = await aeron.addRequester(channels);
-   * const price = await prices.request('EURUSD', { timeoutMs: 1000 });
-   * @throws ConfigurationError; also as `addPublication`.
+   * @example const channels = { requestChannel: 'aeron:ipc', requestStreamId: 10, responseStreamId: 11 }; const prices
+   *   = await aeron.addRequester(channels); const price = await prices.request('EURUSD', { timeoutMs: 1000 });
+   * @throws ConfigurationError; the errors of `addPublication`.
    */
   addRequester(channels: RequestChannels, options: RequesterOptions = {}): Promise<Requester> {
     return this.#call(async () => {
@@ -400,11 +401,9 @@ export class Aeron extends EventEmitter<AeronEvents> {
   /**
    * Adds a responder, which calls `handler` for each request and sends the result to the requester.
    *
-   * @example
-   * await aeron.addResponder({ requestChannel: 'aeron:ipc', requestStreamId: 10, responseStreamId: 11 }, (request) => {
-   *   return priceOf(request.text());
-   * });
-   * @throws ConfigurationError; also as `addSubscription`.
+   * @example await aeron.addResponder({ requestChannel: 'aeron:ipc', requestStreamId: 10, responseStreamId: 11 },
+   *   (request) => { return priceOf(request.text()); });
+   * @throws ConfigurationError; the errors of `addSubscription`.
    */
   addResponder(channels: RequestChannels, handler: RequestHandler, options: ResponderOptions = {}): Promise<Responder> {
     return this.#call(async () => {
@@ -453,7 +452,9 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return !this.isClosed && this.#conductor.commands.pendingCount > 0;
   }
 
-  /** Adds a handler for counters that any client adds. @returns an id for `removeAvailableCounterHandler`. */
+  /**
+   * Adds a handler that is called when any client adds a counter. @returns an id for `removeAvailableCounterHandler`.
+   */
   addAvailableCounterHandler(handler: AvailableCounterHandler): number {
     checkArgument('handler', handler, Expect.function);
     const id = this.#handlerId();
@@ -520,8 +521,9 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * Closes the client with all its publications, subscriptions and counters. Idempotent.
    *
    * It waits up to `closeTimeoutNs` until the offered messages have reached the connected receivers. The error handler
-   * receives NOT_DELIVERED for each publication with undelivered messages. The client counts as closed immediately, or,
-   * if `offerAsync` calls are pending, once their messages are published. The promise never rejects.
+   * receives NOT_DELIVERED for each publication with undelivered messages. `isClosed` becomes true immediately, unless
+   * `offerAsync` calls are pending. In that case it becomes true once their messages are published. The promise never
+   * rejects.
    *
    * @returns a promise that resolves when everything is closed and unmapped.
    */
@@ -559,7 +561,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return `Aeron{clientId=${this.clientId} clientName=${clientName} aeronDirectory=${this.aeronDirectory} isClosed=${this.isClosed}}`;
   }
 
-  /** See `checkDuplicatePackage`. @internal */
+  /** The class name, with which `checkDuplicatePackage` detects objects from another copy of this package. @internal */
   get [Symbol.for('aeron.class')](): string {
     return 'Aeron';
   }
@@ -568,7 +570,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.toString();
   }
 
-  /** The driver commands, after a check that throws if the client is closed or is inside one of its callbacks. */
+  /** Returns the driver commands. Throws if the client is closed, or if this is called from one of its handlers. */
   get #checkedCommands(): DriverCommands {
     this.#conductor.callbacks.guard.ensureUsable();
     return this.#conductor.commands;

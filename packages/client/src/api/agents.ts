@@ -59,7 +59,9 @@ export class AgentRunner {
     return this.#runner.isClosed;
   }
 
-  /** Starts the agent, once. Resolves when the agent has closed. @throws any error from the error handler. */
+  /**
+   * Starts the agent. Call it only once. Resolves when the agent has closed. @throws any error from the error handler.
+   */
   run(): Promise<void> {
     const { scheduler, clock } = nodePlatform();
     this.#runner.startOnEventLoop({ scheduler, clock });

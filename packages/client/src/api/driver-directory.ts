@@ -44,7 +44,7 @@ export interface DriverDirectoryOptions {
 
 /** Options of `isDriverActive`. */
 export interface DriverActivityOptions {
-  /** Maximum age of the driver's heartbeat, and how long to wait for a driver that is starting. Default 10 000. */
+  /** The maximum age of a live driver's heartbeat. Also the time to wait for a starting driver. Default 10 000. */
   readonly driverTimeoutMs?: Duration;
   /** Receives diagnostic messages from the check. */
   readonly log?: (text: string) => void;
@@ -55,7 +55,7 @@ export interface DriverActivityOptions {
 /** Properties of a driver, from its CnC file. */
 export interface DriverInfo {
   readonly pid: number;
-  /** Epoch ms. */
+  /** When the driver started, in milliseconds since the Unix epoch. */
   readonly startTimestampMs: number;
   readonly clientLivenessTimeoutNs: number;
   readonly filePageSize: number;
@@ -138,17 +138,17 @@ export class DriverDirectory {
     }));
   }
 
-  /** Time since the driver's last heartbeat, or Infinity after its shutdown. @throws AeronError as `driverInfo`. */
+  /** Time since the driver's last heartbeat, or Infinity after its shutdown. @throws the errors of `driverInfo`. */
   get driverHeartbeatAgeMs(): number {
     return heartbeatAgeMs(this.driverInfo().heartbeatTimestampMs, this.#platform.clock.epochMs());
   }
 
-  /** Returns an id that is unique among all clients of the driver. @throws AeronError as `driverInfo`. */
+  /** Returns an id that is unique among all clients of the driver. @throws the errors of `driverInfo`. */
   nextCorrelationId(): number {
     return this.#withCnc((cnc) => new ManyToOneRingBuffer(cnc.toDriver).nextCorrelationId());
   }
 
-  /** Reads the counters. The reader is valid only during the call of `read`. @throws AeronError as `driverInfo`. */
+  /** Reads the counters. The reader is valid only during the call of `read`. @throws the errors of `driverInfo`. */
   readCounters<T>(read: (counters: CountersReader) => T): T {
     checkArgument('read', read, Expect.function);
     return this.#withCnc((cnc) =>
@@ -156,7 +156,7 @@ export class DriverDirectory {
     );
   }
 
-  /** The driver's error log as a string. @throws AeronError as `driverInfo`. */
+  /** The driver's error log as a string. @throws the errors of `driverInfo`. */
   errorLog(): ErrorLogReport {
     return this.#withCnc((cnc) => formatErrorLog(cnc.errorLog));
   }
@@ -165,7 +165,7 @@ export class DriverDirectory {
    * Saves the driver's error log to a file next to the directory.
    *
    * @returns the path of the file; undefined when the log is empty.
-   * @throws AeronError as `driverInfo`.
+   * @throws the errors of `driverInfo`.
    */
   saveErrorLog(): string | undefined {
     const { distinctErrorCount, text } = this.errorLog();

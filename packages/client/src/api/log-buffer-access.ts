@@ -119,7 +119,7 @@ export const LogBufferDescriptor = {
   pageSize,
   /** The number of terms before the active term. */
   activeTermCount,
-  /** The number of transports on which an image recently received frames. */
+  /** The number of transports (receiving sockets) on which the log's image recently received frames. */
   activeTransportCount,
   /** The position at which the stream ends. While the stream is open, this value is larger than any position. */
   endOfStreamPosition,
@@ -127,7 +127,7 @@ export const LogBufferDescriptor = {
   isConnected,
   /** Whether the publisher has revoked the publication. */
   isPublicationRevoked,
-  /** The raw tail of a partition, by default of the active one, with acquire ordering. */
+  /** Reads a partition's raw tail with acquire ordering. The default is the active partition. */
   rawTailVolatile: (
     metadata: AtomicBuffer,
     partitionIndex: number = indexByTermCount(activeTermCount(metadata)),
@@ -138,7 +138,7 @@ export const LogBufferDescriptor = {
   termOffset: (rawTail: bigint, termBufferLength: number): number =>
     Math.min(Number(BigInt.asUintN(32, rawTail)), termBufferLength),
 
-  /** The binary logarithm of a term length. It throws as `checkTermLength` does. */
+  /** The binary logarithm of a term length. Throws if `checkTermLength` rejects the length. */
   positionBitsToShift: (termBufferLength: number): number => {
     checkTermLength(termBufferLength);
     return positionBitsToShift(termBufferLength);
@@ -164,7 +164,7 @@ export const LogBufferDescriptor = {
 
 /** Finds the end of a block of whole frames, as a block poll does. @source aeron-client/TermBlockScanner */
 export const TermBlockScanner = {
-  /** The term offset after the last complete frame at or after `termOffset` that ends within the limit. */
+  /** Scans complete frames from `termOffset`. Returns the offset after the last frame that ends within the limit. */
   scan: scanTermBlock,
 } as const;
 
@@ -177,7 +177,7 @@ export class TermReader {
   offset = 0;
   readonly #header: Header;
 
-  /** @param log the log or the image whose terms are read. The headers compute their positions from it. */
+  /** @param log the log or the image to read. Its `initialTermId` is needed to compute each fragment's position. */
   constructor(log: { readonly initialTermId: number }) {
     this.#header = new Header(log.initialTermId, 0);
   }

@@ -126,7 +126,7 @@ async function finish(iterator: MessageIterator, subscription: Subscription, aut
   }
 }
 
-/** The part of a publication that a stream uses. */
+/** The members of a publication that `writable` and `writableStream` use. */
 export interface WritablePublication {
   readonly channel: string;
   readonly streamId: number;
@@ -141,14 +141,15 @@ export interface WritablePublication {
    */
   offerAsync(message: Uint8Array, options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<number>;
   /**
-   * Waits until the receivers have received all published messages. The stream only finishes after that.
+   * Waits until the receivers have received all published messages. The writable stream does not finish until this
+   * resolves.
    *
    * @throws the errors of `offerAsync`.
    */
   flush?(options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<void>;
   /** @internal */
   readonly yielder?: EventLoopYielder;
-  /** Called at the end of the stream if `autoClose` is set. */
+  /** Closes the publication. If `autoClose` is set, it is called when the writable stream ends. */
   close(): unknown;
 }
 
@@ -158,7 +159,9 @@ export interface WritableOptions {
   readonly timeoutMs?: Duration;
   /** Destroys the stream with the signal's reason, even while a write is pending. */
   readonly signal?: AbortSignal;
-  /** Bytes that the stream may buffer besides the current chunk. Defaults to Node's default. */
+  /**
+   * The number of bytes that the stream may buffer in addition to the chunk being written. Defaults to Node's default.
+   */
   readonly highWaterMark?: number;
   /** Closes the publication when the stream has ended or was destroyed. Default false. */
   readonly autoClose?: boolean;
@@ -213,7 +216,7 @@ export function writableStream(
           onAbort();
         }
         signal?.addEventListener('abort', onAbort, { once: true });
-        // Listen to the controller's signal, because it fires immediately. The sink's own `abort` is called only after
+        // The controller's signal fires as soon as the stream is aborted. The `abort` callback below runs only after
         // the current write finishes.
         const aborted = (controller as unknown as { readonly signal: AbortSignal }).signal;
         aborted.addEventListener('abort', () => writer.abort(aborted.reason), { once: true });

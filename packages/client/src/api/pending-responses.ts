@@ -8,16 +8,16 @@ import type { AwaitableMessage } from '../publication/offer-queue.ts';
 
 /** Once a requester has this many pending responses, its further requests are not read. */
 const MAX_COUNT_PER_REQUESTER = 256;
-/** Above this many bytes of pending responses, requests are read only from identities with no pending response. */
+/** Above this many bytes of pending responses, only peers that have no pending response get their requests read. */
 const HIGH_WATER_MARK_BYTES = 16 * 1024 * 1024;
 /**
- * The hard limit on pending responses. It limits their number and not their bytes, so that one identity's large
- * responses cannot block others.
+ * The hard limit on the number of pending responses. A limit in bytes would let one peer's large responses block all
+ * other peers.
  */
 const MAX_COUNT = 4096;
 /**
- * The memory overhead per pending response: its promises, timer and queue entry, plus the Node buffer pool block that
- * its request retains.
+ * The memory overhead of a pending response. It covers the promises, the timer and the queue entry (2 KiB), and the
+ * block of Node's buffer pool that the request keeps alive (8 KiB).
  */
 const OVERHEAD_LENGTH = 2048 + 8192;
 
@@ -30,7 +30,7 @@ export function estimateResponseBytes(request: { readonly length: number }, resp
   return OVERHEAD_LENGTH + request.length + responseByteLength(response);
 }
 
-/** The length of any value that a handler returns. An invalid response is reported later, when it is offered. */
+/** Accepts any value that a handler returns. An invalid response is reported later, when it is offered. */
 function responseByteLength(message: unknown): number {
   if (Array.isArray(message)) {
     return message.reduce((sum, part) => sum + responseByteLength(part), 0);

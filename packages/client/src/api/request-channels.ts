@@ -21,8 +21,8 @@ export interface RequestChannels {
   readonly requestChannel: string;
   readonly requestStreamId: number;
   /**
-   * The channel for responses. It is required for UDP, as `aeron:udp?control=…` with a responder address that differs
-   * from the one in `requestChannel`.
+   * The channel for responses. Required for UDP, in the form `aeron:udp?control=…`. The address belongs to the
+   * responder, and must differ from the address in `requestChannel`.
    */
   readonly responseChannel?: string;
   readonly responseStreamId: number;
@@ -36,7 +36,10 @@ export function withParameters(channel: string, parameters: Readonly<Record<stri
   return uri.toString();
 }
 
-/** Validates the channels, and resolves the response channel. @throws ConfigurationError if UDP has none. */
+/**
+ * Validates the channels, and resolves the response channel. @throws ConfigurationError if a UDP request channel has no
+ * `responseChannel`.
+ */
 export function checkRequestChannels(channels: RequestChannels): { isIpc: boolean; responseChannel: string } {
   checkOptions('channels', channels, {
     requestChannel: Expect.required(Expect.text),

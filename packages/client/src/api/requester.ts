@@ -34,7 +34,7 @@ const DEFAULT_TIMEOUT_MS = 5000;
 
 /** Options of a {@link Requester}. */
 export interface RequesterOptions extends WaitOptions {
-  /** How to wait for responses. The default is the same as for `Subscription.startPolling`. */
+  /** The idle strategy used while waiting for responses. The default is that of `Subscription.startPolling`. */
   readonly idleStrategy?: IdleStrategy;
 }
 

@@ -33,8 +33,8 @@ const RETRY_DELAY_MS = 100;
 const MAX_RETRIES = 100;
 
 /**
- * Handles a request. The result is the response. If the handler throws or rejects, the requester gets the error
- * message.
+ * Handles a request. The return value is sent as the response. If the handler throws or rejects, the requester gets the
+ * error message.
  *
  * @param request the request message. The application may keep it.
  * @param signal aborts when the responder closes.
@@ -70,7 +70,6 @@ export class Responder {
   readonly #openPublications = new WeakMap<Image, ExclusivePublication>();
   /** The back-pressured responses, by requester. They do not count towards `maxConcurrentRequests`. */
   readonly #pendingResponses = new PendingResponses<Image>();
-  /** The number of handlers that are still running. */
   #activeCount = 0;
   #isDraining = false;
 
@@ -197,7 +196,7 @@ export class Responder {
     }
   }
 
-  /** Runs the handler and sends the response. Returns a promise, which never rejects, only if the handler is async. */
+  /** Runs the handler and sends the response. If the handler is async, returns a promise that never rejects. */
   #respond(request: Message): Promise<void> | undefined {
     let result: ReturnType<RequestHandler>;
     try {
@@ -258,14 +257,14 @@ export class Responder {
     if (publication === undefined) {
       publication = this.#addPublication(image);
       this.#publications.set(image, publication);
-      publication.catch(() => this.#publications.delete(image)); // the next request retries
+      publication.catch(() => this.#publications.delete(image)); // the next request tries to add the publication again
     }
     return publication;
   }
 
   /**
-   * Adds the publication for one requester's responses. If the driver rejects the command, it is retried, because after
-   * a responder restart the old publication may still use the session id.
+   * Adds the publication for one requester's responses. Retries if the driver rejects the command: after a responder
+   * restart, the old publication may still use the session id.
    */
   async #addPublication(image: Image): Promise<ExclusivePublication> {
     const { isIpc, responseChannel } = checkRequestChannels(this.#channels);

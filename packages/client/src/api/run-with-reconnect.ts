@@ -10,7 +10,7 @@
  */
 import { AeronError, isAeronError } from '@aeron/core';
 
-/** The part of `Aeron` that a run uses. */
+/** The members of `Aeron` that `runWithReconnect` uses. */
 interface RunClient {
   readonly closeReason: Error | undefined;
   once(event: 'close', listener: () => void): unknown;
@@ -20,7 +20,7 @@ interface RunClient {
 
 type RunCallback<Client, Result> = (aeron: Client, signal: AbortSignal) => Result | Promise<Result>;
 
-/** Runs `program` until it finishes without losing the driver. `reportError` receives each connect timeout. */
+/** Runs `program`, and runs it again whenever the driver was lost. `reportError` receives each connect timeout. */
 export async function runWithReconnect<Client extends RunClient, Result>(
   connect: () => Promise<Client>,
   program: RunCallback<Client, Result>,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Helpers for counters that were found by their id. The counters reader must belong to an open client.
+ * Functions that check or modify a counter, given its id. The counters reader must belong to an open client.
  *
  * @source aeron-client/AeronCounters
  */

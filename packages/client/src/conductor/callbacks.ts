@@ -30,7 +30,7 @@ export interface AeronEvents {
   unavailableImage: [image: Image];
   availableCounter: [registrationId: number, counterId: number];
   unavailableCounter: [registrationId: number, counterId: number];
-  /** A background error, outside any call. It is printed if there is neither a listener nor an `errorHandler`. */
+  /** An error that occurred in the background. It is printed if there is neither a listener nor an `errorHandler`. */
   error: [error: Error];
   close: [];
 }
@@ -60,7 +60,10 @@ export class Callbacks {
     }
   }
 
-  /** Logs a warning about a setting, once. The number of warnings is capped, because peers can choose channels. */
+  /**
+   * Logs each distinct warning about a setting once. The total is capped, because a warning can contain a channel that
+   * a peer chose.
+   */
   warn(text: string): void {
     if (!this.#warnings.has(text) && this.#warnings.size < MAX_WARNINGS) {
       this.#warnings.add(text);
@@ -167,7 +170,7 @@ export class Callbacks {
   };
 }
 
-/** Handlers in the order in which they were added. They are removed by id or by function. */
+/** Handlers in insertion order. A handler can be removed by its id or by passing the function itself. */
 
 class HandlerList<H> {
   readonly #handlers = new Map<number, H>();

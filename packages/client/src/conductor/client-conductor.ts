@@ -133,7 +133,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
     return Math.min(serviceNs, this.commands.nextDeadlineNs);
   }
 
-  /** Whether the driver has sent something that the next duty cycle will receive. */
+  /** Whether an event from the driver is waiting to be read by the next duty cycle. */
   get hasDriverEvents(): boolean {
     return this.callbacks.guard.isActive && this.#adapter.hasNext;
   }
@@ -237,7 +237,10 @@ export class ClientConductor implements Agent, ConductorDependencies {
     this.#resolveClosed();
   }
 
-  /** Sends CLIENT_CLOSE, so that the driver frees this client's resources now and they stop limiting publishers. */
+  /**
+   * Sends CLIENT_CLOSE, so that the driver frees this client's resources now. Its subscriptions then stop
+   * back-pressuring publishers.
+   */
   #sendClientClose(): void {
     try {
       this.proxy.send('CLIENT_CLOSE', {});

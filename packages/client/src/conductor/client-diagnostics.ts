@@ -173,11 +173,11 @@ export interface ClientDiagnosticMessages {
 /** Name of a diagnostics channel of a client. */
 export type ClientChannelName = keyof ClientDiagnosticMessages;
 
-/** A diagnostics channel. */
+/** The documentation of one diagnostics channel. */
 export interface DiagnosticChannelRow {
-  /** When the channel publishes a message. */
+  /** Describes when the channel publishes a message. */
   readonly doc: string;
-  /** Fields of a message, besides the identity of its client or driver. */
+  /** The fields of a message, in addition to those that identify the client or driver that published it. */
   readonly fields: readonly string[];
 }
 
@@ -190,7 +190,10 @@ const IMAGE = ['image', 'sessionId', 'sourceIdentity', 'position', ...SUBSCRIPTI
 export const CLIENT_CHANNELS = /* @__PURE__ */ widenStrings({
   'aeron:client:connect': { doc: 'A client connected to its driver.', fields: [] },
   'aeron:client:close': { doc: 'A client closed, for any reason.', fields: [] },
-  'aeron:client:error': { doc: 'An error occurred outside any application call.', fields: ['error'] },
+  'aeron:client:error': {
+    doc: 'An error occurred in the background, outside any call by the application.',
+    fields: ['error'],
+  },
   'aeron:client:rejection': {
     doc: 'The driver rejected a command, or its response was invalid.',
     fields: ['error', 'command', 'correlationId', 'channel'],

@@ -38,7 +38,7 @@ export type AvailableCounterHandler = (counters: CountersReader, registrationId:
 /** Called when a counter is freed. Client calls inside the handler fail with REENTRANT_CALL. */
 export type UnavailableCounterHandler = (counters: CountersReader, registrationId: number, counterId: number) => void;
 
-/** Called for each publication of this client for which a receiver has reported an error. */
+/** Called when a receiver reports an error to one of this client's publications. */
 export type PublicationErrorFrameHandler = (frame: PublicationErrorFrame) => void;
 
 /** Options that are functions or objects, and so cannot come from the environment. */
@@ -52,9 +52,9 @@ export interface ClientDependencies {
   readonly logger?: Logger | undefined;
   /** Receives errors from fragment handlers. Default: `errorHandler`. Rethrow the error to make the poll throw. */
   readonly subscriberErrorHandler?: ErrorHandler;
-  /** Called when a subscription without its own handler gets an image. */
+  /** Called when an image becomes available, unless the subscription has its own handler. */
   readonly availableImageHandler?: AvailableImageHandler;
-  /** Called when a subscription without its own handler loses an image. */
+  /** Called when an image becomes unavailable, unless the subscription has its own handler. */
   readonly unavailableImageHandler?: UnavailableImageHandler;
   /** Called when a counter was added. */
   readonly availableCounterHandler?: AvailableCounterHandler;
@@ -65,11 +65,14 @@ export interface ClientDependencies {
   /** Called when the client closes, for whatever reason. */
   readonly closeHandler?: () => void;
   /**
-   * If true, the application runs the client by calling `aeron.conductorAgentInvoker.invoke()`. The client also runs
-   * automatically, but only while a promise is pending.
+   * If true, the application runs the client by calling `aeron.conductorAgentInvoker.invoke()`. While one of the
+   * client's promises is pending, the event loop also runs the client.
    */
   readonly useConductorAgentInvoker?: boolean;
-  /** The invoker of a driver in this thread, called while awaiting the driver. Requires `useConductorAgentInvoker`. */
+  /**
+   * The invoker of a driver that runs in this thread. The client calls it while waiting for a response from that
+   * driver. Requires `useConductorAgentInvoker`.
+   */
   readonly driverAgentInvoker?: Pick<AgentInvoker, 'invoke'>;
   /**
    * How the conductor idles. By default it sleeps until the driver has an event or a deadline is due. If the driver
@@ -146,7 +149,7 @@ export function resolveClientOptions(options: AeronOptions): ClientConfig {
   if (dependencies.driverAgentInvoker !== undefined && dependencies.useConductorAgentInvoker !== true) {
     throw new ConfigurationError('driverAgentInvoker requires useConductorAgentInvoker=true');
   }
-  // A counter's label holds only ASCII.
+  // The client name appears in a counter label, which can hold only ASCII.
   const scriptName = (platform.host.entryScriptName ?? '').replace(/[^ -~]/g, '?').slice(0, MAX_CLIENT_NAME_LENGTH);
   return Object.freeze({
     settings: Object.freeze({ ...settings, clientName: settings.clientName || scriptName }),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The settings of a client that are plain data, one row each. Types, validation and documentation are derived from the
- * rows. Handlers, strategies and the platform are in client-options.ts.
+ * The table of a client's plain-data settings, with one row per setting. Types, validation and documentation are
+ * derived from the rows. Handlers, strategies and the platform are in client-options.ts.
  *
  * @source aeron-client/Aeron.Context
  */
@@ -33,7 +33,7 @@ export const clientSettings = settingsTable(
       debugFactor: 1e-6,
       default: '10s',
       min: '1ms',
-      doc: "Timeout for the driver's startup, its responses, and its next heartbeat. A number without a unit is in ms.",
+      doc: 'How long the client waits for the driver to start, to respond to a command, or to update its heartbeat. A number without a unit is in ms.',
     }),
     debugTimeoutNs: debugTimeoutSetting('the driver timeout'),
     clientName: text({
@@ -47,7 +47,7 @@ export const clientSettings = settingsTable(
       property: 'aeron.client.idle.sleep.duration',
       default: '16ms',
       max: '1s',
-      doc: 'Sleep time of the idle conductor, and interval between its timeout checks. If the driver sends wake-ups, the sleep time is the maximum of this value and 1/4 of the keep-alive interval.',
+      doc: 'How long the conductor sleeps when idle, and how often it checks timeouts. If the driver can wake its clients, the conductor sleeps for at least 1/4 of the keep-alive interval.',
     }),
     keepAliveIntervalNs: duration({
       default: '500ms',
@@ -85,7 +85,7 @@ export const clientSettings = settingsTable(
     fallbackLogger: choice(['stderr', 'stdout', 'no_op'], {
       property: 'aeron.fallback.logger',
       default: 'stderr',
-      doc: 'Where to print notices of ignored settings, and errors that have neither an error handler nor a listener.',
+      doc: 'Where to print warnings about ignored settings. Errors are printed there too if there is no error handler and no error listener.',
     }),
     printConfiguration: boolean({
       property: 'aeron.print.configuration',

@@ -111,7 +111,7 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
     }
   }
 
-  /** Closes a subscription in this client only. */
+  /** Closes a subscription in this client, without notifying the driver. */
   closeSubscription(subscription: Subscription, lingerNs: number): void {
     const { logs, callbacks } = this.#conductor;
     const images = subscription.closeLocally();
@@ -124,7 +124,7 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
     }
   }
 
-  /** Removes a counter; the driver frees it if the client owns it. */
+  /** Removes a counter from this client. If the client owns the counter, the driver also frees it. */
   removeCounter(counter: Counter): void {
     const { resources, commands, callbacks } = this.#conductor;
     if (resources.delete(counter.correlationId, counter)) {
@@ -175,7 +175,10 @@ export class ConductorFacade implements PublicationConductor, SubscriptionConduc
     return { name, fields: { resourceRegistrationId, channel: destination as string } };
   }
 
-  /** Throws CONTROL_PROTOCOL if the driver predates Aeron's renumbering of command type ids, and would misread one. */
+  /**
+   * Throws CONTROL_PROTOCOL if the driver is too old for the command. Aeron renumbered some command type ids, so an
+   * older driver would misread them.
+   */
   #checkDriverVersion(purpose: string): void {
     const problem = renumberedCommandsProblem(this.#conductor.driverVersions);
     if (problem !== undefined) {

@@ -11,7 +11,7 @@ import { Waiter } from '../waiting/waiter.ts';
 import type { ClientConductor } from './client-conductor.ts';
 import type { ClientConfig } from './client-options.ts';
 
-/** Added to each sleep until a deadline, because a timer can fire 1 ms early, when there is no work yet. */
+/** Added to the sleep time before a deadline. A timer can fire 1 ms early, before the deadline has passed. */
 const DEADLINE_MARGIN_NS = 2 * NS_PER_MS;
 
 export interface ConductorRunner {
@@ -100,7 +100,7 @@ class EventLoopRunner implements ConductorRunner {
     return Math.max(this.#agent.nextDeadlineNs - platform.clock.nanoTime(), 0) + DEADLINE_MARGIN_NS;
   }
 
-  /** Returns the idle strategy to use, and keeps the process alive only while a command is awaited or after `ref()`. */
+  /** Returns the idle strategy to use. Also keeps the process alive while a command is awaited, or after `ref()`. */
   #chooseIdleStrategy(idle: IdleStrategy): IdleStrategy {
     const isAwaited = this.#agent.commands.isAwaited;
     if (isAwaited !== this.#wasAwaited) {
@@ -111,13 +111,13 @@ class EventLoopRunner implements ConductorRunner {
 
   #setAwaited(isAwaited: boolean): void {
     this.#wasAwaited = isAwaited;
-    this.#runner.keepAlive = this.#keepsProcessAlive || isAwaited; // also schedules the next duty cycle
+    this.#runner.keepAlive = this.#keepsProcessAlive || isAwaited; // this setter also schedules the next duty cycle
   }
 }
 
 /**
- * The conductor runner for a client whose invoker the application calls. While a promise is pending, the event loop
- * also calls this invoker, and the driver's invoker.
+ * Runs the conductor when the application calls the client's invoker. While a promise is pending, the event loop also
+ * calls the invokers of the client and the driver.
  */
 class InvokerRunner implements ConductorRunner {
   readonly invoker: AgentInvoker;

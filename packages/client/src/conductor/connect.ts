@@ -40,8 +40,8 @@ interface ConnectFailure {
 /**
  * Waits for a driver.
  *
- * @throws DriverTimeoutError when there is none within `driverTimeoutMs`; AeronError CNC_VERSION, CNC_CORRUPT; the
- * signal's reason.
+ * @throws DriverTimeoutError when no driver is found within `driverTimeoutMs`; AeronError CNC_VERSION, CNC_CORRUPT; the
+ *   signal's reason.
  * @source aeron-client/Aeron.Context
  */
 export async function connectToDriver(config: ClientConfig): Promise<DriverConnection> {
@@ -63,7 +63,7 @@ export async function connectToDriver(config: ClientConfig): Promise<DriverConne
 /**
  * Connects to a running driver, without waiting.
  *
- * @throws DriverTimeoutError when there is none; AeronError CNC_VERSION, CNC_CORRUPT.
+ * @throws DriverTimeoutError when no driver is running; AeronError CNC_VERSION, CNC_CORRUPT.
  */
 export function connectNow(config: ClientConfig): DriverConnection {
   const result = tryConnect(config);
@@ -125,7 +125,7 @@ function checkHeartbeat(cnc: CncFile, toDriver: ManyToOneRingBuffer, config: Cli
   return undefined;
 }
 
-/** Builds the final connect error. Every cause except a corrupt CnC file is reported as a missing driver. */
+/** Builds the error to throw when giving up. Every cause except a corrupt CnC file is reported as a missing driver. */
 function finalError(reason: AeronError, config: ClientConfig): AeronError {
   const { aeronDirectory, settings } = config;
   if (reason.code === 'CNC_CORRUPT') {

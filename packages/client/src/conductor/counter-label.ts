@@ -23,7 +23,7 @@ export function setLabel(metadata: AtomicBuffer, counterId: number, label: strin
   metadata.putInt32Release(offset + COUNTER_LABEL_LENGTH_OFFSET, length);
 }
 
-/** Appends to a counter's label. Returns the number of characters added, which is 0 if it is not allocated. */
+/** Appends to a counter's label. Returns the number of characters added, or 0 if the counter is not allocated. */
 export function appendToLabel(metadata: AtomicBuffer, counterId: number, suffix: string): number {
   checkArgument('suffix', suffix, Expect.text);
   const offset = counterMetadataOffset(counterId);

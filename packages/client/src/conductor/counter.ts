@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A counter of this client. Its value is in shared memory, where every process can read it. After closing, every access
- * fails with CLOSED, because the memory may belong to another counter.
+ * A counter of this client. Its value is in shared memory, where every process can read it. After the counter is
+ * closed, every access fails with CLOSED, because the memory may belong to another counter.
  *
  * @hot
  */
@@ -18,7 +18,9 @@ import {
 import { setCounterReferenceId } from './aeron-counters.ts';
 import { appendToLabel, setLabel } from './counter-label.ts';
 
-/** The valid range of a value. It exceeds the safe integers, because aligned positions stay exact beyond 2^53. */
+/**
+ * The valid range of a counter value. It extends beyond 2^53, because a position is aligned and so stays exact there.
+ */
 const LARGE_VALUE = Expect.integer(-INT64_MAX_AS_NUMBER, INT64_MAX_AS_NUMBER);
 
 /** The conductor operations that a counter uses. */
@@ -41,7 +43,7 @@ export class Counter {
   readonly id: number;
   readonly correlationId: number;
   /**
-   * Registration id. Not exact beyond 2^53, which only ids of static counters can reach. For those, use
+   * The registration id. It loses precision above 2^53, which is possible only for a static counter. In that case, use
    * `registrationIdBigInt`.
    */
   readonly registrationId: number;
@@ -89,7 +91,7 @@ export class Counter {
     return new Counter(counters, counterId);
   }
 
-  /** Whether the application or its client closed the counter. If so, every other call throws CLOSED. */
+  /** Whether the counter is closed, directly or because its client closed. If so, every other call throws CLOSED. */
   get isClosed(): boolean {
     return this.#isClosed;
   }
@@ -180,13 +182,13 @@ export class Counter {
     return this.#value.getAndAdd(delta);
   }
 
-  /** Increments a counter with a single writer. Cheaper than `increment`. @returns the previous value. */
+  /** Adds 1. Cheaper than `increment`, but safe only with a single writer. @returns the previous value. */
   incrementRelease(): number {
     this.#ensureOpen();
     return this.#value.incrementRelease();
   }
 
-  /** Adds to a counter with a single writer. Cheaper than `getAndAdd`. @returns the previous value. */
+  /** Adds `delta`. Cheaper than `getAndAdd`, but safe only with a single writer. @returns the previous value. */
   getAndAddRelease(delta: number): number {
     checkValue('delta', delta);
     this.#ensureOpen();

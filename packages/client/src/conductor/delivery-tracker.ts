@@ -20,19 +20,19 @@ const DELIVERED: DeliveryProbe = () => 'delivered';
 
 export class DeliveryTracker {
   /**
-   * How long closing waits for delivery; 0 if it does not wait. The default is 0 if the application runs the client's
-   * duty cycles, because the application may stop running them after the close.
+   * How long a close waits for delivery; 0 disables the wait. With an agent invoker the default is 0, because the
+   * application may stop calling the invoker after the close.
    */
   readonly closeTimeoutNs: number;
   readonly #conductor: ConductorDependencies;
   readonly #isDriverGone: () => boolean;
   /**
-   * The publications whose delivery a close waits for. Those from `asyncAddPublication` and similar calls are excluded
-   * by default, because they serve protocols with their own acknowledgements.
+   * The publications whose messages must be delivered at close. Publications from `asyncAddPublication` and similar
+   * calls are excluded by default, because they carry protocols that have their own acknowledgements.
    */
   readonly #trackedPublications = new Set<Publication>();
   readonly #activeDeliveries = new Set<Promise<void>>();
-  /** Set when the client starts to close. */
+  /** When the client's close stops waiting for delivery. Infinity until the client starts to close. */
   #closeDeadlineNs = Number.POSITIVE_INFINITY;
 
   constructor(conductor: ConductorDependencies, isDriverGone: () => boolean) {
@@ -95,7 +95,7 @@ export class DeliveryTracker {
    * rejects those calls.
    *
    * @param publication the publication that closes. Omit it when the whole client closes. The method then waits for all
-   * publications, and shares one timeout with the wait for their delivery.
+   *   publications. One close timeout covers both this wait and the delivery that follows.
    * @returns undefined if there is nothing to wait for.
    */
   awaitOffers(publication?: Publication): Promise<void> | undefined {
@@ -118,8 +118,8 @@ export class DeliveryTracker {
   }
 
   /**
-   * Starts to wait for the delivery of a publication that the application closes. Call it before the close takes
-   * effect. The log stays mapped until the delivery has finished.
+   * Starts to wait for the delivery of a publication that the application closes. Call it while the publication is
+   * still open. The log stays mapped until the delivery has finished.
    */
   onClose(publication: Publication): void {
     const wasIncluded = this.#trackedPublications.delete(publication);
@@ -152,7 +152,7 @@ export class DeliveryTracker {
       const state = probe();
       if (state !== 'delivered') {
         this.#trackedPublications.delete(publication);
-        new Receipts(logBuffers.metadata).isDeliveredAtClose = false; // the driver need not wait again
+        new Receipts(logBuffers.metadata).isDeliveredAtClose = false; // so that the driver does not also wait
         const details = this.#isDriverGone()
           ? 'driver=gone'
           : withFields`closeTimeoutMs=${this.closeTimeoutNs / NS_PER_MS}`;
@@ -171,7 +171,7 @@ export class DeliveryTracker {
   /** Returns a function that tells whether everything published so far has been delivered. */
   #createProbe(publication: Publication): DeliveryProbe {
     const { position, originalRegistrationId } = publication;
-    // An IPC stream counts as delivered, because its subscribers read the publication's own log.
+    // An IPC stream counts as delivered, because its subscribers read directly from the publication's log buffer.
     if (publication.channelStatusId === NO_CHANNEL_STATUS_ID || !publication.isConnected) {
       return DELIVERED;
     }
@@ -199,8 +199,8 @@ export class DeliveryTracker {
   }
 
   /**
-   * Polls a condition every millisecond, because no wait queue signals acknowledgements. With an agent invoker, it also
-   * runs the client's duty cycles.
+   * Polls a condition every millisecond, because acknowledgements do not wake the client. With an agent invoker, this
+   * also runs the client's duty cycles.
    */
   #poll(condition: () => boolean, signal?: AbortSignal): Promise<unknown> {
     const { config, waitSchedule } = this.#conductor;

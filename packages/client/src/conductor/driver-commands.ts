@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends commands to the driver and tracks the pending ones by correlation id. There are two ways:
+ * Sends commands to the driver and tracks the pending ones by correlation id. There are two ways to send a command:
  *
  * - `request` returns a promise that settles with the response, the timeout or the abort signal.
  * - `send` returns the correlation id immediately, and the application polls for the result later.
@@ -45,15 +45,15 @@ export interface PendingCommand {
   readonly channel: string;
   /** Settles the promise that `request` returned. Undefined if the command was sent with `send`. */
   readonly waiter: CommandWaiter | undefined;
-  /** Whether the command removes something that the driver may never have added. If so, a rejection is not an error. */
+  /** Whether the command cancels an add that the driver has not confirmed. If so, a rejection is not an error. */
   readonly isCancellation: boolean;
 }
 
 interface CommandWaiter {
   readonly deadlineNs: number;
   /**
-   * Each response to an earlier command extends this command's deadline to this long after that response. 0 if the
-   * caller set an explicit timeout.
+   * Extends the deadline while the driver is busy with earlier commands: the command expires no sooner than this long
+   * after the latest response. 0 if the caller set an explicit timeout.
    */
   readonly timeoutNs: number;
   resolve(result: unknown): void;
@@ -75,7 +75,7 @@ export class DriverCommands {
   readonly #wake: () => void;
   readonly #pending = new Map<number, PendingCommand>();
   #waiterCount = 0;
-  /** A lower bound for the earliest request deadline. */
+  /** No pending request expires before this time. */
   #nextDeadlineNs = Number.POSITIVE_INFINITY;
   #lastCompletedId = Number.POSITIVE_INFINITY;
   #lastResponseNs = 0;
@@ -89,7 +89,7 @@ export class DriverCommands {
     return this.#pending.size;
   }
 
-  /** Whether a promise of `request` is pending. */
+  /** Whether any `request` call is still waiting for the driver's response. */
   get isAwaited(): boolean {
     return this.#waiterCount > 0;
   }
@@ -107,7 +107,7 @@ export class DriverCommands {
    * Sends a command without waiting for the response. Allowed in every state of the client.
    *
    * @returns the correlation id; -1 when the client is already closed.
-   * @throws AeronError INSUFFICIENT_CAPACITY when the driver's ring is full.
+   * @throws AeronError INSUFFICIENT_CAPACITY when the driver's command buffer is full.
    */
   send<Name extends ClientCommandName>(name: Name, fields: CommandFields<Name>, isCancellation = false): number {
     if (this.#conductor.callbacks.guard.state === 'closed') {
@@ -127,12 +127,13 @@ export class DriverCommands {
 
   /**
    * Sends a command and waits for the response. If the driver rejects it because a resource is temporarily unavailable,
-   * the command is retried until the timeout. The default timeout does not run while the driver works through earlier
-   * commands.
+   * the command is retried until the timeout. The default timeout restarts each time the driver responds to an earlier
+   * command.
    *
    * @param onSent called with the correlation id of each attempt, before the driver can respond.
    * @returns the result. Rejects with AeronError CLOSED, REENTRANT_CALL or INSUFFICIENT_CAPACITY, RegistrationError
-   * when the driver rejects the command, DriverTimeoutError, the signal's reason, or the error that closed the client.
+   *   when the driver rejects the command, DriverTimeoutError, the signal's reason, or the error that closed the
+   *   client.
    */
   async request<Name extends ClientCommandName>(
     name: Name,
@@ -168,7 +169,10 @@ export class DriverCommands {
     }
   }
 
-  /** Removes a pending command, if `event` is omitted or is its expected reply. The caller must settle its waiter. */
+  /**
+   * Removes and returns a pending command. If `event` is given, it must be the reply that the command expects, or
+   * nothing is removed. The caller must settle the command's waiter.
+   */
   take(correlationId: number, event?: EventName): PendingCommand | undefined {
     const command = this.#pending.get(correlationId);
     if (command === undefined || (event !== undefined && replyTo(command) !== event)) {

@@ -60,7 +60,10 @@ export class DriverEventsHandler implements EventHandlers {
     if (correlationId !== registrationId) {
       const ids = withFields`correlationId=${correlationId} registrationId=${registrationId}`;
       this.#facade.reportError(
-        new AeronError('CONTROL_PROTOCOL', withFields`exclusive publication has a shared log buffer: ${ids}`),
+        new AeronError(
+          'CONTROL_PROTOCOL',
+          withFields`driver gave an exclusive publication a shared log buffer: ${ids}`,
+        ),
       );
     }
     this.#openPublication(command, event, (parameters) => new ExclusivePublication(parameters));
@@ -222,7 +225,10 @@ export class DriverEventsHandler implements EventHandlers {
     }
   }
 
-  /** Reports a command's failure to its promise, the next `get…` call for its id, or else the error handler. */
+  /**
+   * Reports a failed command. The error rejects the command's promise, if it has one. Otherwise the next `get…` call
+   * throws it if the command adds a resource, or else the error handler receives it.
+   */
   #failCommand(command: PendingCommand, reason: Error): void {
     const { config, resources, callbacks } = this.#conductor;
     callbacks.diagnostics.onRejection(command, reason);
@@ -240,7 +246,7 @@ export class DriverEventsHandler implements EventHandlers {
     }
   }
 
-  /** Old drivers report a failed channel by the id of its status counter. */
+  /** Reports a failed channel endpoint. Old drivers identify the channel by the id of its status counter. */
   #onChannelEndpointError(statusIndicatorId: number, message: string): void {
     const { resources, callbacks } = this.#conductor;
     for (const { channelStatusId } of [...resources.publications(), ...resources.subscriptions()]) {
@@ -270,12 +276,12 @@ export class DriverEventsAdapter {
     this.#handlers = handlers;
   }
 
-  /** Whether driver messages were lost. The client must then close, because its resources' state is unknown. */
+  /** Whether driver messages were lost. If so, the client must close, because the state of its resources is unknown. */
   get hasLostMessages(): boolean {
     return this.#hasLostMessages;
   }
 
-  /** Whether the driver has sent a message. */
+  /** Whether an unread message from the driver is waiting. */
   get hasNext(): boolean {
     return this.#receiver.receiver.hasNext;
   }
@@ -300,7 +306,7 @@ export class DriverEventsAdapter {
     if (problem !== undefined) {
       throw new AeronError('CONTROL_PROTOCOL', withFields`malformed message from the driver: event=${name} ${problem}`);
     }
-    // The cast is needed, because the compiler can't infer that the handler and the event belong to the same name.
+    // The compiler can't infer that this handler accepts this event type, so the cast is needed.
     this.#handlers[name](event as never);
   };
 }

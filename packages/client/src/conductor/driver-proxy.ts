@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes commands into the driver's ring. A command is encoded in a separate buffer first, so a failed encoding leaves
- * nothing in the ring. The driver responds by broadcast: see driver-events-handler.ts.
+ * Writes commands into the driver's ring buffer. A command is encoded in a separate buffer first, so a failed encoding
+ * leaves nothing in the ring. The driver responds by broadcast: see driver-events-handler.ts.
  *
  * @source aeron-client/DriverProxy
  */
@@ -24,17 +24,17 @@ import {
   withFields,
 } from '@aeron/core/internal';
 
-/** Space for length prefixes, alignment and optional fields. */
+/** Bytes added to a command's buffer for length prefixes, alignment and optional fields. */
 const OVERHEAD_BYTES = 64;
-/** The fields that no application sets. */
+/** The command fields that this class fills in, so the caller does not pass them. */
 const INTERNAL_FIELDS = ['clientId', 'correlationId', 'flags'];
 
 type LayoutOf<Name extends CommandName> = Extract<(typeof COMMANDS)[number], { readonly name: Name }>['layout'];
 type FlyweightOf<Name extends CommandName> = LayoutOf<Name> extends MessageLayout<infer F> ? F : never;
 
 /**
- * The commands that a client sends, with their fields in the order of the message. The order matters, because a field
- * of variable length starts where the previous field ends.
+ * The commands that a client sends, with their fields in wire order. The order matters, because a field of variable
+ * length starts where the previous field ends.
  */
 const FIELDS = {
   ADD_PUBLICATION: ['streamId', 'channel'],
@@ -87,8 +87,7 @@ export class DriverProxy {
    * Sends a command.
    *
    * @returns the correlation id that the driver's response will carry.
-   * @throws AeronError INVALID_ARGUMENT for a field that its layout can't hold; INSUFFICIENT_CAPACITY when the ring is
-   * full.
+   * @throws AeronError INVALID_ARGUMENT if a value does not fit its field; INSUFFICIENT_CAPACITY when the ring is full.
    */
   send<Name extends ClientCommandName>(name: Name, fields: CommandFields<Name>): number {
     const row = COMMANDS.find((each) => each.name === name) as (typeof COMMANDS)[number];

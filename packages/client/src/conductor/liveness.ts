@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Checks whether the driver's heartbeat is recent, and whether the driver still has this client registered. If a check
- * fails, the client must close. A pause alone is not a failure, because the driver pauses too when the machine sleeps.
+ * fails, the client must close. A long pause of this process is not itself a failure, because the driver also pauses
+ * when the machine sleeps.
  *
  * The driver creates the client's heartbeat counter together with the client's first resource. Until then the client
  * can't write a heartbeat.
@@ -35,7 +36,7 @@ import { appendToLabel } from './counter-label.ts';
 import type { DriverProxy } from './driver-proxy.ts';
 
 const DRIVER_HAS_SHUT_DOWN = -1;
-/** Why a driver stops receiving heartbeats from a client, and what to do about it. */
+/** Ends the client timeout errors: why the driver received no heartbeat from this client, and what to do. */
 export const BLOCKED_ADVICE =
   'the event loop was blocked or the process was suspended. Split long work into short steps, run it in a worker thread, ' +
   'or raise the driver setting aeron.client.liveness.timeout';
@@ -80,8 +81,8 @@ export class Liveness {
         ]),
       );
     }
-    // A pause of this process counts as at most half the driver timeout, because after a suspend the client may resume
-    // before the driver does.
+    // A pause of this process adds at most half the driver timeout to the age of the driver's heartbeat. After a
+    // suspend, the client may resume before the driver does.
     this.#driverHeartbeatNs += Math.max(0, intervalNs - (this.#config.settings.driverTimeoutMs * NS_PER_MS) / 2);
     this.#lastServiceNs = nowNs;
   }
@@ -96,7 +97,7 @@ export class Liveness {
   }
 
   /**
-   * Once per keep-alive interval, checks the driver's heartbeat and writes the client's.
+   * Once per keep-alive interval, checks the driver's heartbeat and writes the client's heartbeat.
    *
    * @returns 1 if the interval had elapsed, else 0.
    * @throws DriverTimeoutError when the driver is gone; AeronError when the driver has removed this client.
@@ -112,8 +113,8 @@ export class Liveness {
   }
 
   /**
-   * Looks up the heartbeat counter if it is not yet known, and writes this client's thread id into its reference id.
-   * Called after each driver message, so that the driver sees the thread id early.
+   * Looks up the heartbeat counter if it is not yet known, and stores this client's thread id as the counter's
+   * reference id. Called after each driver message, so that the driver sees the thread id early.
    */
   findHeartbeat(): void {
     if (this.#heartbeat === undefined) {
@@ -128,8 +129,8 @@ export class Liveness {
   }
 
   /**
-   * Throws if the driver is gone. The test is whether the heartbeat still changes, not how old it is, because the wall
-   * clock may jump.
+   * Throws if the driver is gone. Checks that its heartbeat timestamp still changes. Comparing the timestamp with the
+   * wall clock would be unreliable, because that clock may jump.
    */
   #checkDriver(nowNs: number): void {
     const { aeronDirectory, platform, settings } = this.#config;

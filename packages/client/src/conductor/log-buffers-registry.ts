@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The log buffers that this client has mapped. Each is mapped once, however many publications or images use it. After
- * its last use a log stays mapped until its linger deadline, because the application may still be inside a poll or hold
- * a claim in it.
+ * its last use a log stays mapped until its linger deadline, because the application may still be polling it, or may
+ * hold a `BufferClaim` in it.
  */
 
 import { LogBuffers, SharedReservation } from '@aeron/codecs/internal';
@@ -70,7 +70,7 @@ export class LogBuffersRegistry {
     const { platform, settings } = this.#config;
     try {
       const log = LogBuffers.map(platform.mapper, path);
-      // Touching all pages would use memory that the driver has not reserved, which could crash the process.
+      // Skip a log whose memory is only partly reserved: touching its unreserved pages could crash the process.
       if (settings.preTouchMappedMemory && !new SharedReservation(log.metadata).isLimiting) {
         log.preTouch();
       }

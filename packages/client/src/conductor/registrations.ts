@@ -20,7 +20,7 @@ import type { PendingCommand } from './driver-commands.ts';
 import type { ClientCommandName } from './driver-proxy.ts';
 import type { Resource, ResourceClass } from './resource-map.ts';
 
-/** Image handlers of one subscription. If omitted, the handlers of the client's options are used; null means none. */
+/** The image handlers of one subscription. An omitted handler defaults to the client's handler; null means none. */
 export interface ImageHandlers {
   readonly availableImageHandler?: AvailableImageHandler | null;
   readonly unavailableImageHandler?: UnavailableImageHandler | null;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The open resources of a client by registration id, and the errors of rejected commands whose result the application
- * has not asked for yet.
+ * Holds a client's open resources by registration id. Also holds the error of each rejected command until the
+ * application asks for the command's result.
  */
 
 import { AeronError } from '@aeron/core';
@@ -29,7 +29,7 @@ export class ResourceMap {
     return resource instanceof resourceClass ? resource : undefined;
   }
 
-  /** Same as `find`. @throws AeronError INVALID_ARGUMENT when the resource is of another class. */
+  /** Like `find`, but checks the class. @throws AeronError INVALID_ARGUMENT when the resource is of another class. */
   findOnly<R extends Resource>(registrationId: number, resourceClass: ResourceClass<R>): R | undefined {
     const resource = this.#resources.get(registrationId);
     if (resource === undefined || resource instanceof resourceClass) {

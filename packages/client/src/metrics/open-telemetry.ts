@@ -21,15 +21,15 @@ interface InstrumentOptions {
   readonly unit?: string;
 }
 
-/** The part of OpenTelemetry's `BatchObservableResult` that is needed. */
+/** The subset of OpenTelemetry's `BatchObservableResult` that this exporter uses. */
 export interface BatchResult {
   observe(instrument: never, value: number, attributes?: CounterLabels): void;
 }
 
-/** Called by the SDK for each collection. */
+/** A callback that the OpenTelemetry SDK calls each time it collects metrics. */
 export type BatchCallback = (result: BatchResult) => void;
 
-/** The part of OpenTelemetry's `Meter` that is needed. */
+/** The subset of OpenTelemetry's `Meter` that this exporter uses. */
 export interface OpenTelemetryMeter {
   /** Creates an instrument for a value that only increases. */
   createObservableCounter(name: string, options: InstrumentOptions): unknown;
@@ -90,7 +90,7 @@ function instrumentsOf(meter: OpenTelemetryMeter, family: CounterFamily, prefix:
   };
 }
 
-/** Adds the prefix `aeron.`, because attributes of all libraries share one namespace. */
+/** Converts labels to attributes. Names get the prefix `aeron.`, because all libraries share one namespace. */
 function attributesOf(labels: CounterLabels): CounterLabels {
   return Object.fromEntries(Object.entries(labels).map(([name, value]) => [`aeron.${name}`, value]));
 }

@@ -32,16 +32,16 @@ const NO_CLAIM = AtomicBuffer.allocate(0);
 /**
  * The space for one message that `Publication.tryClaim` has reserved.
  *
- * Write the message with the `put` methods. Their offsets count from the start of the message, need no alignment, and
- * numbers are little-endian. A write that is not within the `length` bytes throws a RangeError and changes nothing. The
- * claim then stays active, so abort it. A number is stored as a DataView stores it, so `NaN` becomes 0 in an integer.
+ * Write the message with the `put` methods. Offsets count from the start of the message, and need no alignment. Numbers
+ * are little-endian. A write outside the claimed `length` bytes throws a RangeError and changes nothing. The claim then
+ * stays active, so abort it. Numbers are converted as in a DataView: for example, writing `NaN` as an integer stores 0.
  *
  * @source aeron-client/BufferClaim
  */
 export class BufferClaim {
   /** @internal Signalled after the commit or the abort, to wake the consumers of the publication. */
   waitQueue: Pick<WaitQueue, 'signal'> = NO_WAIT_QUEUE;
-  // The whole term buffer. A slice would check the claim's bounds itself, but needs an allocation per claim.
+  // The entire term buffer. A slice of it would do the bounds checks, but would cost an allocation per claim.
   #buffer: AtomicBuffer = NO_CLAIM;
   #frameOffset = 0;
   #offset = 0;
@@ -55,7 +55,7 @@ export class BufferClaim {
     this.#length = frameLength - HEADER_LENGTH;
   }
 
-  /** Writes the header of a higher-level protocol, and leaves only the bytes after it to the application. @internal */
+  /** Writes the header of a higher-level protocol, and shrinks the claim to the bytes after that header. @internal */
   putPrefix(prefix: AtomicBuffer): void {
     this.putBytes(prefix, 0, prefix.capacity);
     this.#offset += prefix.capacity;
@@ -68,7 +68,8 @@ export class BufferClaim {
   }
 
   /**
-   * The whole term, for an encoder that needs a buffer. An empty buffer when nothing is claimed.
+   * The entire term buffer that contains the claim, for an encoder that writes to a buffer. An empty buffer when
+   * nothing is claimed.
    *
    * **Nothing checks that a write stays within the claim, and a write outside it can block the stream permanently.**
    * Write only the `length` bytes starting at `uncheckedOffset`. `uncheckedBuffer.slice(uncheckedOffset, length)`
@@ -93,7 +94,7 @@ export class BufferClaim {
     return this.#buffer.getUint8(this.#frameOffset + FLAGS_OFFSET);
   }
 
-  /** Replaces the initial flags, 0xC0. */
+  /** Sets the fragment flags. They are initially 0xC0, which marks an unfragmented message. */
   set flags(value: number) {
     checkArgument('flags', value, FLAGS);
     this.#buffer.putUint8(this.#frameOffset + FLAGS_OFFSET, value);
@@ -233,7 +234,7 @@ export class BufferClaim {
     return this.toString();
   }
 
-  /** Checks that a range is within the claim, and returns its offset in the term. */
+  /** Checks that a range is within the claim, and returns the range's offset in the term buffer. */
   #locate(offset: number, length: number): number {
     if (
       !((offset | 0) === offset && (length | 0) === length && (offset | length) >= 0 && offset + length <= this.#length)
@@ -266,7 +267,7 @@ function throwNotActive(): never {
   );
 }
 
-/** Validates a claim object up front, because a frame that is never committed would block its stream. */
+/** Validates the claim object before any space is claimed, because an uncommitted frame would block its stream. */
 export function checkClaim(claim: BufferClaim): void {
   if (!(claim instanceof BufferClaim)) {
     throwInvalidClaim(claim);

@@ -53,7 +53,7 @@ export class ConcurrentPublication extends Publication {
   override tryClaim(length: number, claim: BufferClaim): number {
     const { log } = this;
     const result = this.#tryClaim(length, claim) | 0;
-    // Computed inline, and with `| 0`, for the reasons given in `Publication.offer`.
+    // The position is computed inline and with `| 0`, so that V8 allocates no heap number. See `Publication.offer`.
     return result < 0 ? result : ((log.endTermId - log.initialTermId) | 0) * log.termLength + log.endOffset;
   }
 
@@ -132,8 +132,8 @@ export class ConcurrentPublication extends Publication {
     if (this.closed) {
       return CLOSED;
     }
-    // A plain load without memory ordering is enough. The limit only decides whether the following stores happen, and a
-    // CPU never makes a store visible before its condition is known.
+    // The limit needs no memory ordering. It only decides whether the later stores happen, and a CPU never makes a
+    // conditional store visible before it has evaluated the condition.
     this.counterValues.getInt64Into(this.positionLimitOffset, this.limit.value);
     const { log } = this;
     closeWindow(log);

@@ -30,7 +30,7 @@ export class DirectBufferVector {
     this.reset(buffer, offset, length === undefined ? rest : length);
   }
 
-  /** @cold See `checkDuplicatePackage`. @internal */
+  /** @cold The class name, with which `checkDuplicatePackage` detects a second copy of this package. @internal */
   get [Symbol.for('aeron.class')](): string {
     return 'DirectBufferVector';
   }

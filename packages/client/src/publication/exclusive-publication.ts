@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A publication with its own session. This object is the only writer of the log: it keeps the tail itself, so an offer
- * needs no atomic read-modify-write. See codecs/logbuffer/exclusive-append.ts.
+ * A publication with its own session. This object is the only writer of the log: it tracks the tail position locally,
+ * so an offer needs no atomic read-modify-write. See codecs/logbuffer/exclusive-append.ts.
  *
  * @hot
  */
@@ -62,12 +62,12 @@ export class ExclusivePublication extends Publication {
     return this.closed ? CLOSED : this.positionLimit - exclusivePosition(this.log);
   }
 
-  /** Bytes that a message of `maxMessageLength` occupies in the log, with headers. Maximum for `appendPadding`. */
+  /** The bytes that the largest message occupies in the log, including headers. Also the limit for `appendPadding`. */
   get maxFramedLength(): number {
     return this.log.maxFramedLength;
   }
 
-  /** Id of the current term. A message that no longer fits goes to the next one. */
+  /** The id of the current term. A message that does not fit in the rest of this term goes into the next term. */
   get termId(): number {
     return this.log.termId;
   }
@@ -93,7 +93,7 @@ export class ExclusivePublication extends Publication {
   override tryClaim(length: number, claim: BufferClaim): number {
     const { log } = this;
     const result = this.#tryClaim(length, claim) | 0;
-    // Computed inline, and with `| 0`, for the reasons given in `Publication.offer`.
+    // The position is computed inline and with `| 0`, so that V8 allocates no heap number. See `Publication.offer`.
     return result < 0 ? result : ((log.endTermId - log.initialTermId) | 0) * log.termLength + log.endOffset;
   }
 
@@ -209,8 +209,8 @@ export class ExclusivePublication extends Publication {
     if (this.closed) {
       return CLOSED;
     }
-    // A plain load without memory ordering is enough. The limit only decides whether the following stores happen, and a
-    // CPU never makes a store visible before its condition is known.
+    // The limit needs no memory ordering. It only decides whether the later stores happen, and a CPU never makes a
+    // conditional store visible before it has evaluated the condition.
     this.counterValues.getInt64Into(this.positionLimitOffset, this.limit.value);
     const { log } = this;
     closeWindow(log);

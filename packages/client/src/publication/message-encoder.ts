@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Converts a string or a DataView into bytes that the append functions take. Each publication has its own instance. A
- * result is valid until the next call.
+ * Converts a string or a DataView into bytes that can be appended to a log buffer. Each publication has its own
+ * instance. A result is valid until the next call.
  *
  * @hot
  */
@@ -12,7 +12,10 @@ export const MAX_UTF8_BYTES_PER_UNIT = 3;
 /** Up to this length, copying ASCII characters in JavaScript takes less time than a call of Node's encoder. */
 const SHORT_TEXT_LENGTH = 16;
 const FIRST_NON_ASCII = 0x80;
-/** Whether `Buffer.write` beats `encodeInto`. For 32 characters: 86 vs 57 ns on Node 20, 28 vs 58 ns on Node 22. */
+/**
+ * Whether `Buffer.write` is faster than `encodeInto`. For 32 characters, they take 86 and 57 ns on Node 20, but 28 and
+ * 58 ns on Node 22.
+ */
 const HAS_FAST_WRITE = Number.parseInt(process.versions.node, 10) >= 22;
 const NO_VIEW = new DataView(new ArrayBuffer(0));
 
@@ -24,7 +27,7 @@ export class MessageEncoder {
   #view: DataView = NO_VIEW;
   #viewBytes: Uint8Array;
 
-  // The fields that depend on `buffer` are set here, because the CommonJS build initializes private fields before
+  // The fields derived from `buffer` cannot have initializers: the CommonJS build initializes private fields before
   // public ones.
   constructor() {
     this.buffer = AtomicBuffer.allocate(INITIAL_LENGTH);

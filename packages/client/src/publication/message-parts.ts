@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Converts the parts of a message, and the messages of a batch, into the form that the append functions take. */
+/** Validates messages, message parts and batches, and converts them to the form in which they are appended to a log. */
 
 import { checkMessageRange, isInBounds } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
@@ -19,7 +19,7 @@ export function toVectors(parts: MessageParts): readonly DirectBufferVector[] {
   return parts as readonly DirectBufferVector[];
 }
 
-/** Whether a message of a batch can be offered without an error. */
+/** Whether the message has a supported type, a valid byte range, and at most `maxLength` bytes. */
 export function isValidMessage(message: unknown, maxLength: number): boolean {
   if (typeof message === 'string') {
     return message.length * MAX_UTF8_BYTES_PER_UNIT <= maxLength || Buffer.byteLength(message) <= maxLength;
@@ -77,7 +77,7 @@ export function checkAtomicBuffer(buffer: AtomicBuffer): void {
   }
 }
 
-/** Validates a message up front, because it may be sent later. @throws AeronError INVALID_ARGUMENT. */
+/** Validates a message now, although it may be queued and sent later. @throws AeronError INVALID_ARGUMENT. */
 export function checkMessage(message: unknown): void {
   if (message instanceof Uint8Array) {
     return;
@@ -104,10 +104,10 @@ export function checkMessageAndRange(message: unknown, offset: number | undefine
 
 export type { ReservedValueSupplier } from '@aeron/codecs/internal';
 
-/** A message type that supports offering a byte range. */
+/** The message types that can be offered with an offset and a length. */
 export type MessageRange = AtomicBuffer | Uint8Array | DataView;
 
-/** A whole message. Strings are sent as UTF-8. */
+/** A message that is passed as one value, not as parts. Strings are sent as UTF-8. */
 export type MessageBytes = MessageRange | string;
 
 /** Parts that are sent as one message, in this order. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Queues the awaited offers that flow control does not allow yet, in call order. The first offer is retried when the
- * driver signals that the limit has moved. Once it succeeds, the following offers are published with it in batches.
- * Messages are not copied: the queue holds only the pending calls.
+ * Queues back-pressured `offerAsync` calls in call order. The first offer is retried when the driver signals that the
+ * publisher limit has advanced. Once it succeeds, the following offers are published with it in batches. Messages are
+ * not copied: the queue holds only the pending calls.
  */
 
 import { alignFrame, connectionAdvice, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
@@ -38,7 +38,9 @@ import {
 const EAGER_ATTEMPTS = 100;
 const MAX_BATCH_COUNT = 256;
 
-/** Options of `offerAsync`. Without `timeoutMs`, it waits until the message is published or the publication fails. */
+/**
+ * Options of `offerAsync`. Without `timeoutMs`, the call waits until the message is published or the publication fails.
+ */
 export interface OfferOptions extends WaitOptions {
   readonly reservedValueSupplier?: ReservedValueSupplier;
 }
@@ -49,7 +51,7 @@ export const OFFER_OPTIONS: OptionKinds<OfferOptions> = { ...WAIT_OPTIONS, reser
 /** A message for `offerAsync`. */
 export type AwaitableMessage = MessageBytes | MessageParts;
 
-/** The target of the offers: a publication, or another object that sends in the same way. */
+/** The object to which the queue offers messages: a publication, or an object with the same `offer` method. */
 export interface OfferTarget {
   offer(message: AwaitableMessage, supplier?: ReservedValueSupplier): number;
   /** Publishes a batch of messages. Absent if the target does not support batches. */
@@ -68,7 +70,7 @@ interface Entry {
   readonly sequence: number;
   readonly message: AwaitableMessage;
   readonly supplier: ReservedValueSupplier | undefined;
-  /** The message, if it can be published in a batch. */
+  /** The message as a vector. Undefined if the message cannot be published in a batch. */
   readonly vector: DirectBufferVector | undefined;
   readonly deadlineNs: number;
   lastResult: number;
@@ -89,7 +91,7 @@ export class OfferQueue {
   readonly #deadlines: DeadlineTimer;
   #nextSequence = 0;
 
-  /** @param window notified when the flow-control window may have opened. */
+  /** @param window wakes this queue when the publisher limit may have advanced. */
   constructor(publication: OfferTarget, conductor: OfferQueuePlatform, window: WakeSource) {
     this.#waiter = new Waiter(window, { eagerPolls: EAGER_ATTEMPTS });
     this.#deadlines = new DeadlineTimer(conductor, (nowNs) => this.#expire(nowNs));
@@ -101,7 +103,7 @@ export class OfferQueue {
     return this.#entries.length === 0;
   }
 
-  /** Returns a function that checks whether all currently pending offers have settled. */
+  /** Returns a function that tells whether the offers that are pending now have all settled. */
   mark(): () => boolean {
     const end = this.#nextSequence;
     return () => (this.#entries[0]?.sequence ?? end) >= end;
@@ -136,7 +138,7 @@ export class OfferQueue {
     this.#waiter.runNow();
   }
 
-  /** Retries the pending offers, and switches to a different wake source, such as a new Aeron client's. */
+  /** Switches to another wake source, such as that of a new Aeron client, and retries the pending offers. */
   moveTo(window: WakeSource): void {
     this.#waiter.cancel();
     this.#waiter.source = window;
@@ -234,8 +236,8 @@ export class OfferQueue {
   }
 
   /**
-   * Resolves the first `count` entries, each with its end position. The positions are computed backwards from the
-   * publication's end position, at which the last of these entries ends.
+   * Resolves the first `count` entries, each with its end position. The last entry ends at the publication's
+   * `endPosition`, and the other positions are computed backwards from there.
    */
   #resolveFirst(count: number): void {
     const published = this.#entries.splice(0, count);
@@ -311,8 +313,8 @@ function isMultipart(message: AwaitableMessage): message is MessageParts {
 }
 
 /**
- * The aligned frame length of an unfragmented message. Only a batch's first message can be fragmented, and its length
- * is never needed.
+ * The aligned frame length of an unfragmented message. This suffices, because only a batch's first message can be
+ * fragmented, and this function is never called for that message.
  */
 function frameLengthOf(entry: Entry | undefined): number {
   return alignFrame((entry?.vector?.length ?? 0) + DATA_HEADER_BLOCK_LENGTH);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The negative results of `offer`, `tryClaim` and similar calls. They return a position on success. Back-pressure is a
- * normal result, never an exception.
+ * The negative results of `offer`, `tryClaim` and similar calls. On success, these calls return a stream position.
+ * Back-pressure is a normal result, never an exception.
  */
 import {
   ADMIN_ACTION,
@@ -37,7 +37,7 @@ export const OFFER_RESULTS: readonly OfferResultRow[] = [
     name: 'BACK_PRESSURED',
     isRetryable: true,
     advice:
-      "usually a subscriber polls too slowly or not at all. backlog-stat shows which subscriber, when run on the subscriber's machine",
+      'usually a subscriber polls too slowly or not at all. To find the slow subscriber, run backlog-stat on the receiving machine',
   },
   {
     code: ADMIN_ACTION,
@@ -83,7 +83,7 @@ export function isRetryable(position: number): boolean {
   return position === BACK_PRESSURED || position === ADMIN_ACTION || position === NOT_CONNECTED;
 }
 
-/** Throws INVALID_ARGUMENT unless `result` is an offer result, which catches a promise from `offerAsync`. */
+/** Throws INVALID_ARGUMENT unless `result` is an offer result. This catches passing the promise from `offerAsync`. */
 export function checkOfferResult(name: string, result: number): void {
   if (!(Number.isInteger(result) && result >= MAX_POSITION_EXCEEDED && result <= MAX_POSITION)) {
     throwInvalidArgument(name, result, { expected: 'the result of an offer' });

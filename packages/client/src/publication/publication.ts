@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What concurrent and exclusive publications have in common: properties, lifecycle, the forms of `offer`, destinations.
+ * The base class of concurrent and exclusive publications: properties, lifecycle, `offer` overloads and destinations.
  * This class converts a message into a range of bytes or a list of parts, which the subclasses append.
  *
  * Only the thread that connected the client may use a publication. After `close` every offer returns CLOSED and touches
@@ -57,7 +57,7 @@ import {
   offerAdvice,
 } from './offer-result.ts';
 
-/** See conductor/delivery-tracker.ts. */
+/** Waits until offered messages have reached their receivers. Implemented in conductor/delivery-tracker.ts. */
 export interface DeliveryConductor {
   readonly ended: Promise<unknown> | undefined;
   flush(publication: Publication, options: WaitOptions): Promise<void>;
@@ -168,7 +168,7 @@ export abstract class Publication {
   protected readonly limit: PublisherLimit;
   /** @internal */
   protected readonly dataWaitQueue: WaitQueue = NO_WAIT_QUEUE;
-  /** Armed by each back-pressured offer, so that the driver wakes this client when the limit moves. @internal */
+  /** Wakes this client when the publisher limit advances. Each back-pressured offer enables it again. @internal */
   protected readonly windowWatch: Watch;
   /** @internal */
   protected closed = false;
@@ -229,7 +229,7 @@ export abstract class Publication {
   /**
    * Claims space for a message, which the application then writes in place and commits.
    *
-   * @param length in bytes, at most `maxPayloadLength`. Checked even after `close`.
+   * @param length in bytes, at most `maxPayloadLength`. It is validated even if the publication is closed.
    * @returns the stream position after the message, or a negative code.
    * @throws AeronError INVALID_ARGUMENT for a length out of bounds.
    */
@@ -238,13 +238,13 @@ export abstract class Publication {
   /**
    * The fast path for small messages: see codecs/logbuffer/short-message.ts.
    *
-   * @param offset as given by the caller; it may not be a number.
+   * @param offset the caller's unvalidated argument, which might not be a number.
    * @returns the same as `offerRange`, or USE_SLOW_PATH if the message needs the slow path. Then nothing has changed.
    * @internal
    */
   protected abstract offerShort(source: AtomicBuffer, offset: unknown, length: number): number;
 
-  /** Like `offerShort`, for a whole array. @internal */
+  /** Like `offerShort`, but the message is an entire `Uint8Array`. @internal */
   protected abstract offerArray(source: Uint8Array): number;
 
   /**
@@ -296,7 +296,7 @@ export abstract class Publication {
     return this.closed ? CLOSED : this.counterValues.getInt64Volatile(this.positionLimitOffset);
   }
 
-  /** Whether the driver has less memory for this stream than it needs. @internal */
+  /** Whether the driver could not reserve enough memory for this stream's log buffer. @internal */
   get isMemoryStarved(): boolean {
     return !this.closed && this.limit.reservation.isStarved;
   }
@@ -339,7 +339,7 @@ export abstract class Publication {
     supplier?: ReservedValueSupplier,
   ): number;
   offer(parts: MessageParts, supplier?: ReservedValueSupplier): number;
-  /** All forms that `offerAsync` accepts. */
+  /** This overload accepts every message type that `offerAsync` accepts. */
   offer(message: MessageBytes | MessageParts, supplier?: ReservedValueSupplier): number;
   offer(
     message: MessageBytes | MessageParts,
@@ -362,14 +362,14 @@ export abstract class Publication {
     if (result === USE_SLOW_PATH) {
       result = this.#offer(message, offset, length, second, secondOffset, secondLength, supplier) | 0;
     }
-    // This inlines the first check of `signal` by hand, because V8 inlines only a limited amount of code into the
-    // caller's loop.
+    // Checks for waiting consumers here rather than in `signal`, because V8 inlines only a limited amount of code into
+    // the caller's loop.
     if (((log.metadataWords[LOG_METADATA_WAIT_QUEUES_OFFSET >> 2] as number) & WAIT_QUEUE_FLAGS) !== 0) {
       this.signalIfPublished(result);
     }
-    // This is `positionAfterClaim`, inlined by hand, because V8 allocates a number above 2^31 on the heap when a call
-    // returns it. `offer` itself is small enough for V8 to inline, so its result is not allocated. The `| 0` above
-    // tells the compiler that `result` is always an integer, which needs no allocation either.
+    // This is `positionAfterClaim`, inlined by hand. If a call returns a number above 2^31, V8 allocates it on the
+    // heap. `offer` itself is small enough for V8 to inline, so its result is not allocated. The `| 0` above tells the
+    // compiler that `result` is always an integer, which needs no allocation either.
     return result < 0 ? result : ((log.endTermId - log.initialTermId) | 0) * log.termLength + log.endOffset;
   }
 
@@ -378,11 +378,11 @@ export abstract class Publication {
    * individual offers. Subscribers still receive them as separate messages.
    *
    * @param messages Buffers and {@link DirectBufferVector} objects are committed together; other forms are offered one
-   * by one. Each may be up to `maxMessageLength` bytes.
+   *   by one. Each may be up to `maxMessageLength` bytes.
    * @param from index of the first message to publish.
    * @returns the number of messages that were published. It is less than requested when flow control does not allow
-   * more; retry later from the next message. A negative result, as from `offer`, when none was published.
-   * @throws AeronError INVALID_ARGUMENT as `offer`, when the first message is invalid.
+   *   more; retry later from the next message. A negative result, as from `offer`, when none was published.
+   * @throws AeronError INVALID_ARGUMENT when the first message is invalid. `offer` describes the checks.
    */
   offerBatch(messages: MessageParts, from = 0): number {
     checkBatch(messages, from);
@@ -428,7 +428,10 @@ export abstract class Publication {
     return published;
   }
 
-  /** Publishes as many messages from `from` as fit in one commit. Returns the count or a negative code. @internal */
+  /**
+   * Publishes as many messages as fit in one commit, starting at index `from`. Returns their count, or a negative code.
+   * @internal
+   */
   offerNext(messages: MessageParts, from: number): number {
     return this.signalIfPublished(this.#appendNext(messages, from));
   }
@@ -471,7 +474,9 @@ export abstract class Publication {
     return this.yielder.settleFairly(this.#queue.offer(message, options, OFFER_OPTIONS));
   }
 
-  /** Whether a call of `offerAsync` is waiting. A call of `offer` would overtake it. @internal */
+  /**
+   * Whether an `offerAsync` call is waiting. If so, a plain `offer` would publish its message out of order. @internal
+   */
   get hasPendingOffers(): boolean {
     return !this.#queue.isEmpty;
   }
@@ -508,7 +513,7 @@ export abstract class Publication {
     return this.yielder.settleFairly(this.conductor.deliveries.flush(this, options));
   }
 
-  /** @internal See `OfferQueue.mark`. */
+  /** @internal Returns a function that tells whether the offers that are pending now have all settled. */
   markPendingOffers(): () => boolean {
     return this.#queue.mark();
   }
@@ -522,8 +527,9 @@ export abstract class Publication {
    * Closes the publication immediately, and rejects pending calls of `offerAsync`. Other publications of this client to
    * the same stream stay open. Idempotent.
    *
-   * Messages that are already published are still delivered. The process stays alive until then, and closing the client
-   * waits for the delivery. If it takes longer than `closeTimeoutNs`, the error handler receives NOT_DELIVERED.
+   * Messages that are already published are still delivered. The process stays alive until they are delivered, and the
+   * client's `close` also waits. If the delivery takes longer than `closeTimeoutNs`, the error handler receives
+   * NOT_DELIVERED.
    */
   close(): void {
     if (!this.closed) {
@@ -604,7 +610,7 @@ export abstract class Publication {
     this.close();
   }
 
-  /** For `await using`. Like `close`, but pending offers may finish first, and it waits for the delivery. */
+  /** For `await using`. Waits for pending offers, closes the publication, and then waits for the delivery. */
   async [Symbol.asyncDispose](): Promise<void> {
     const { deliveries } = this.conductor;
     await deliveries.awaitOffers(this);

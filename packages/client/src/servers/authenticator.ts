@@ -4,7 +4,7 @@ import { checkArgument, checkSynchronous, Expect } from '@aeron/core/internal';
 
 /** The operations that an authenticator can perform on a session that awaits authentication. */
 export interface SessionProxy {
-  /** Identifies the session in every call of one authenticator. */
+  /** Identifies the session. All calls of the authenticator for this session receive the same id. */
   readonly sessionId: number;
   /**
    * The name of the client's security key in the peers file. Undefined on a channel without security keys, and over
@@ -34,17 +34,22 @@ export interface SessionProxy {
  * reject the client, so a decision can wait for an external system. They must never block.
  *
  * A method may be `async`: the client then waits for its promise. The client is rejected if a method throws or its
- * promise rejects, even after `authenticate` in the same call. The client is also rejected if a method returns an
- * `Error`, or if a method that receives credentials returns `false`.
+ * promise rejects, even if the method has already called `authenticate`. The client is also rejected if a method
+ * returns an `Error`, or if a method that receives credentials returns `false`.
  *
  * @source aeron-client/Authenticator
  */
 export interface Authenticator {
-  /** Called on a connect request. Discard any state for this session id, because a restarted server reuses ids. */
+  /**
+   * Called on a connect request. Discard any earlier state for this session id, because a restarted server reuses ids.
+   */
   onConnectRequest(sessionId: number, encodedCredentials: Uint8Array, nowMs: number): void;
   /** Called when a client responds to a challenge. Further responses to the same challenge are dropped. */
   onChallengeResponse(sessionId: number, encodedCredentials: Uint8Array, nowMs: number): void;
-  /** Called when the server can respond to the session. Authenticate, challenge or reject it, or defer the decision. */
+  /**
+   * Called once the server is able to send responses to the client. Authenticate, challenge or reject the client, or
+   * defer the decision.
+   */
   onConnectedSession(session: SessionProxy, nowMs: number): void;
   /** Like `onConnectedSession`, for a session that has responded to its challenge. */
   onChallengedSession(session: SessionProxy, nowMs: number): void;
@@ -119,7 +124,7 @@ export class SimpleAuthenticator implements Authenticator {
       constantTimeEquals(principal.encodedCredentials, encodedCredentials),
     );
     if (matches[0] === undefined) {
-      this.#acceptedPrincipals.delete(sessionId); // a restarted server reuses the ids of abandoned sessions
+      this.#acceptedPrincipals.delete(sessionId); // drop any stale entry, because a restarted server reuses session ids
     } else {
       this.#acceptedPrincipals.set(sessionId, matches[0].encodedPrincipal);
     }

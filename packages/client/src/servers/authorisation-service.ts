@@ -35,8 +35,8 @@ export interface AuthorisationService {
    * @param actionId SBE template id of the request.
    * @param type a parameter of the request that narrows the action; undefined for most requests.
    * @param encodedPrincipal the client's principal, as set by the authenticator.
-   * @param subject the target of the request. Only an archive passes it, and calls this method once for each recording
-   * that the request would read or change.
+   * @param subject the target of the request. Only an archive passes it. The archive calls this method once for each
+   *   recording that the request would read or change.
    */
   isAuthorised(
     protocolId: number,
@@ -64,7 +64,10 @@ export interface AuthorisationRule {
   readonly encodedPrincipal?: Uint8Array;
 }
 
-/** Rules are validated strictly: a misspelt field would match all principals, and the string 'false' is truthy. */
+/**
+ * Rules are validated strictly. Otherwise a misspelt `encodedPrincipal` key would make a rule match all principals, and
+ * `isAllowed: 'false'` would allow the request.
+ */
 const RULE_KINDS: OptionKinds<AuthorisationRule> = {
   isAllowed: Expect.required(Expect.boolean),
   protocolId: Expect.required(Expect.int32),
@@ -76,13 +79,11 @@ const RULE_KINDS: OptionKinds<AuthorisationRule> = {
 /**
  * Decides by a list of rules. Rules for the principal take precedence over rules for all principals. Then the most
  * specific rule wins: a rule for a type comes first, then a rule for an action, then a rule for a whole protocol. If
- * two rules cover exactly the same requests, the last one wins. The exception is two such rules for a type: there the
- * allowing rule wins.
+ * two rules cover exactly the same requests, the last one wins. However, if both rules specify a `type`, the rule that
+ * allows the request wins.
  *
- *     new SimpleAuthorisationService([
- *       { protocolId: 101, isAllowed: true },
- *       { protocolId: 101, actionId: PURGE_RECORDING, isAllowed: false },
- *     ])
+ * new SimpleAuthorisationService([ { protocolId: 101, isAllowed: true }, { protocolId: 101, actionId: PURGE_RECORDING,
+ * isAllowed: false }, ])
  *
  * @source aeron-client/SimpleAuthorisationService
  */
@@ -168,7 +169,7 @@ export interface AuthenticationDependencies {
 /**
  * The authentication of one session. A client is admitted only after all calls of the authenticator for this session
  * have finished without an error, including the call that accepted the client. A rejection is final. Each challenge
- * allows one response, and the authenticator is not asked for a decision before that response.
+ * allows one response, and the authenticator is not polled until that response arrives.
  */
 export class Authentication {
   readonly #dependencies: AuthenticationDependencies;
@@ -257,8 +258,8 @@ export class Authentication {
   }
 
   /**
-   * Rejects the client if a method returned an Error, or a method that receives credentials returned `false`. Other
-   * methods may return `false` from `challenge`, which only means "not sent yet".
+   * Rejects the client if a method returned an Error, or a method that receives credentials returned `false`. The other
+   * methods may pass on the result of `challenge`, where `false` only means that the challenge was not sent yet.
    */
   #checkResult(method: keyof Authenticator, result: unknown): void {
     if (result instanceof Error) {
@@ -271,7 +272,7 @@ export class Authentication {
   }
 
   #checkBytes(method: string, bytes: unknown): boolean {
-    // Not instanceof: the array may come from another realm.
+    // `instanceof` would fail for an array from another realm, such as a `vm` context.
     const type = Object.prototype.toString.call(bytes);
     const isBytes = type === '[object Uint8Array]';
     if (!isBytes) {

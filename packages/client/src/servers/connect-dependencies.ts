@@ -24,17 +24,19 @@ import { type CredentialsSupplier, checkCredentialsSupplier, NULL_CREDENTIALS } 
 
 /** The options of an archive or cluster client that are objects or functions, as opposed to settings. */
 export interface ConnectDependencies {
-  /** The Aeron client to use. It stays open when this client closes. If omitted, this client connects its own. */
+  /**
+   * The Aeron client to use. It stays open when the archive or cluster client closes. If omitted, a new one is created.
+   */
   readonly aeron?: Aeron | undefined;
   /** Supplies the credentials that authenticate this client. Needed only if the server has an authenticator. */
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
-  /** Receives background errors, which no call can report. By default they are logged. */
+  /** Receives errors that occur in the background, outside any call. By default they are logged. */
   readonly errorHandler?: ErrorHandler | undefined;
   /** Receives the warnings of the client, and its errors if it has no `errorHandler`. Default: the console. */
   readonly logger?: Logger | undefined;
   /** The invoker of a media driver or a server that runs in this thread. The client calls it while it waits. */
   readonly agentInvoker?: Pick<AgentInvoker, 'invoke'> | undefined;
-  /** Properties as read from a properties file. The environment takes precedence. */
+  /** Settings from a properties file. Environment variables override them. */
   readonly properties?: Readonly<Record<string, string | undefined>> | undefined;
   /** Access to the operating system. The default is the platform of `aeron`, or else Node's. */
   readonly platform?: Platform | undefined;
@@ -46,15 +48,15 @@ export interface ConnectConfig<Settings> {
   readonly settings: Settings;
   /** Access to the operating system. */
   readonly platform: Platform;
-  /** The Aeron client from the options. Undefined if this client must connect its own Aeron client. */
+  /** The Aeron client from the options. If undefined, the archive or cluster client creates one. */
   readonly aeron: Aeron | undefined;
   /** Supplies the credentials that authenticate this client. */
   readonly credentialsSupplier: CredentialsSupplier;
-  /** Receives background errors, which no call can report. */
+  /** Receives errors that occur in the background, outside any call. */
   readonly errorHandler: ErrorHandler;
   /** The logger from the options. */
   readonly logger?: Logger | undefined;
-  /** Invoked while the client waits. */
+  /** Runs a media driver or a server in this thread. The client calls it while waiting for a result. */
   readonly agentInvoker: Pick<AgentInvoker, 'invoke'> | undefined;
 }
 
@@ -69,9 +71,9 @@ const DEPENDENCIES: OptionKinds<ConnectDependencies> = {
  * Resolves and checks the options.
  *
  * @param server the server type, used in log messages.
- * @param extraKinds the additional options that the caller reads itself.
+ * @param extraKinds the expected types of additional options, which the caller reads itself.
  * @throws ConfigurationError listing all invalid options; AeronError INVALID_ARGUMENT for an Aeron client from a second
- * copy of this package.
+ *   copy of this package.
  */
 export function resolveConnectOptions<Table extends SettingsTable>(
   server: 'archive' | 'cluster',

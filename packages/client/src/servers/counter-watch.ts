@@ -9,7 +9,7 @@ interface Client {
 }
 
 export class CounterWatch {
-  /** The watched counter id. Hot paths compare with it first, to avoid calling `follow`. */
+  /** The id of the watched counter. Hot paths check it, and call `follow` only if the id has changed. */
   counterId: number | undefined = undefined;
   readonly #client: Client;
   readonly #job: Job | undefined;
@@ -20,7 +20,9 @@ export class CounterWatch {
     this.#job = job;
   }
 
-  /** Switches the watch to this counter, or removes it for undefined or `NULL_COUNTER_ID`. Idempotent. */
+  /**
+   * Starts watching this counter instead of the current one. Undefined or `NULL_COUNTER_ID` stops watching. Idempotent.
+   */
   follow(counterId: number | undefined): void {
     if (counterId !== this.counterId) {
       const { waitSchedule, countersReader } = this.#client;

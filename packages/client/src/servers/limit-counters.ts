@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Counters for the limits that an archive, a consensus module or a service enforces, and per-peer warning limits. */
+/**
+ * Counters for the limits that an archive, a consensus module or a service enforces. Also rate-limits warnings per
+ * peer.
+ */
 
 import {
   LIMIT_COUNTER_TYPE_ID,
@@ -28,7 +31,7 @@ export async function addLimitCounters<Owner extends LimitOwner>(
   return Object.fromEntries(await Promise.all(added));
 }
 
-/** Reports an error that a peer caused, rate-limited per peer. `create` is called only within the limit. */
+/** Reports an error that a peer caused. Reports are rate-limited per peer, and a suppressed report skips `create`. */
 export type PeerWarner = (identity: string, create: () => Error) => void;
 
 export function peerWarner(quotas: PeerQuotas, clock: Pick<Clock, 'nanoTime'>, onError: ErrorHandler): PeerWarner {

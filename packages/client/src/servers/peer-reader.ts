@@ -23,9 +23,9 @@ import type { Header } from '../subscription/header.ts';
 import type { Image } from '../subscription/image.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 
-/** The number of images above which polls may briefly skip an idle peer. */
+/** An idle peer with more images than this may be skipped briefly, because polling all its images is expensive. */
 const POLL_ALL_MAX_IMAGES = 16;
-/** How long an idle peer is skipped, per image. It is about 25 times the cost of polling an empty image. */
+/** The time for which an idle peer is skipped, for each of its images. About 25 times the cost of an empty poll. */
 const SKIP_PER_IMAGE_NS = 5000;
 const MAX_SKIP_NS = 1_000_000;
 /** For this long after its last request, a peer counts as active. */
@@ -41,9 +41,12 @@ interface Peer {
 
 export class PeerReader {
   readonly #assembler: PeerAssembler;
-  /** The job that polls this reader; see `registerJob`. Undefined without signals, when each poll reads all images. */
+  /**
+   * The job that polls this reader; see `registerJob`. Undefined if the thread gets no wake-ups: each poll then reads
+   * all images.
+   */
   #job: Job | undefined;
-  /** For each image, the job that its signals wake. */
+  /** For each image, the job that is woken when the image has new frames. */
   readonly #listeners = new Map<Image, Job>();
   /** The last seen image list. The subscription replaces the array on any change, so identity comparison suffices. */
   #images: readonly Image[] = [];
@@ -55,7 +58,7 @@ export class PeerReader {
   readonly #activeUntil = new Int64Cell();
 
   /**
-   * @param handler receives whole messages.
+   * @param handler receives reassembled messages.
    * @param assembly the quotas that limit the memory for incomplete messages.
    */
   constructor(handler: ControlledFragmentHandler, assembly: PeerQuotas, onError: ErrorHandler) {
@@ -63,7 +66,7 @@ export class PeerReader {
   }
 
   /**
-   * Makes the subscription wake the job that polls this reader. The job stays due as long as unread frames are left.
+   * Makes the subscription wake the job that polls this reader. The job keeps being run while unread frames remain.
    *
    * @param job the polling job. Its stage in the schedule must be above 0.
    * @cold
@@ -82,8 +85,8 @@ export class PeerReader {
   /**
    * Reads fragments from the peers round-robin. Use one reader for each subscription.
    *
-   * @param nowNs the current time. If it is given, idle peers with many images are briefly skipped while another peer
-   * is sending.
+   * @param nowNs the current time. If it is given, an idle peer that has many images is skipped briefly while another
+   *   peer is sending.
    * @returns the number of fragments read.
    */
   poll({ images }: { readonly images: readonly Image[] }, fragmentLimit: number, nowNs?: number): number {
@@ -223,22 +226,21 @@ export class PeerReader {
   }
 }
 
-// Assembles the requests of clients for an archive or a cluster, in bounded memory. When the buffers of one identity
-// reach their limit, its messages are completed one at a time, while its other images wait. So a well-behaved client is
-// only slowed down.
+// Reassembles the fragmented requests that clients send to an archive or a cluster, in bounded memory. When a peer
+// reaches its memory limit, only one of its images may complete a message at a time, and the others wait. So a
+// well-behaved client is only slowed down.
 //
-// When the limit for all identities together is reached, an image of the identity that holds the most memory is
-// rejected instead. If images waited at that limit too, a few peers that never finish their messages could block all
-// large messages.
+// When the total limit for all peers is reached, the peer that uses the most memory has an image rejected. If images
+// waited at that limit too, a few peers that never finish their messages could block all large messages.
 
 class PeerAssembler {
   readonly #delegate: ControlledFragmentHandler;
   readonly #quotas: PeerQuotas;
   readonly #onError: ErrorHandler;
   readonly #builders = new Map<Image, BufferBuilder>();
-  /** For each identity, the one image that may exceed the identity's memory limit in order to complete its message. */
+  /** For each peer identity, the one image that may exceed the peer's memory limit to complete its message. */
   readonly #overLimitImages = new Map<string, Image>();
-  /** The rejected images. They lost a message, so none of their later messages may be delivered. */
+  /** The rejected images. One of their messages was dropped, so their later messages must not be delivered. */
   readonly #rejectedImages = new Set<Image>();
 
   /** @param quotas the per-peer limits on the capacity of the assembly buffers. */
@@ -373,7 +375,7 @@ class PeerAssembler {
       });
       this.#reject(
         image,
-        `memory limit exceeded for partially assembled messages of all peers: limit=${quotas.allPeers}`,
+        `memory limit exceeded for partially assembled messages of all peers combined: limit=${quotas.allPeers}`,
       );
       untrusted = untrusted.filter(([other]) => other !== image);
     }

@@ -9,7 +9,7 @@ import type { ExclusivePublication } from '../publication/exclusive-publication.
 import type { Subscription } from '../subscription/subscription.ts';
 import { RegistrationError } from '../waiting/client-errors.ts';
 
-/** How one kind of resource is added to an Aeron client without waiting. */
+/** The non-blocking client calls that add, get and remove one kind of resource. */
 export interface ResourceCalls<R> {
   /** Sends the request to the media driver. @returns the registration id. */
   add(): number;
@@ -93,7 +93,7 @@ export function addCounter(aeron: Aeron, { typeId, ...details }: CounterDescript
   });
 }
 
-/** Like `Aeron.addCounter`, for a row of a counter table. */
+/** Like `Aeron.addCounter`, but takes the type id, label and key as one object. */
 export function addDescribedCounter(aeron: Aeron, { typeId, ...details }: CounterDescription): Promise<Counter> {
   return aeron.addCounter(typeId, details);
 }

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The reconnect logic that archive clients and cluster clients share. It retries connecting, one attempt at a time. If
- * the client has created its own Aeron client, and that Aeron client loses its media driver, the link also creates a
- * new Aeron client.
+ * the underlying Aeron client loses its media driver, it is replaced too, unless the application supplied it.
  */
 import { toError } from '@aeron/core/internal';
 import { Aeron } from '../api/aeron.ts';
@@ -19,7 +18,7 @@ export interface ConnectAttempt<Opened> extends SessionConnector<Opened> {
   close(): void;
 }
 
-/** The options with which a client of an archive or a cluster connects its own Aeron client. */
+/** Builds the options for the Aeron client that an archive or cluster client creates when none is supplied. */
 export function ownAeronOptions(config: Config, signal?: AbortSignal) {
   const { settings, platform, errorHandler, logger } = config;
   return {
@@ -34,9 +33,9 @@ export function ownAeronOptions(config: Config, signal?: AbortSignal) {
 
 /** The base class of a client that reconnects. It makes progress only while its subclass keeps calling `connect`. */
 export abstract class ReconnectingLink<Opened> {
-  /** The Aeron client. Unless it came from the options, it is replaced on the next connect attempt after it closes. */
+  /** The Aeron client. If it closes, the next connect attempt replaces it, unless the application supplied it. */
   aeron: Aeron;
-  /** No attempt starts or continues before this time. */
+  /** `connect` does nothing before this time. */
   protected retryAtNs = Number.NEGATIVE_INFINITY;
   readonly #config: Config;
   #attempt: ConnectAttempt<Opened> | undefined;
@@ -62,7 +61,7 @@ export abstract class ReconnectingLink<Opened> {
   /** Called when an attempt fails. The next attempt follows automatically. */
   protected abstract onAttemptFailed(error: Error): void;
 
-  /** Lets a subclass defer the next attempt. */
+  /** A subclass can return false to defer the next connect attempt. */
   protected mayStartAttempt(): boolean {
     return true;
   }

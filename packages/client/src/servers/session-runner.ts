@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Polls a client of an archive or a cluster from the event loop. While a caller awaits a result, every wake-up of the
- * underlying Aeron client causes a poll. Otherwise only wake-ups of the polled client's own subscription do. A poll
- * also happens at the polled client's next deadline.
+ * Polls an archive or cluster client from the event loop. While a caller awaits a result, the client is polled whenever
+ * its Aeron client is woken. At other times, it is polled only when its subscription is woken. It is also polled at its
+ * next deadline.
  */
 
 import { type AgentInvoker, NS_PER_MS, type Platform } from '@aeron/core/internal';
@@ -10,7 +10,7 @@ import type { Aeron } from '../api/aeron.ts';
 import type { Subscription } from '../subscription/subscription.ts';
 import { Waiter, waitUntil } from '../waiting/waiter.ts';
 
-/** If wake-ups are unavailable, the number of empty polls, one per event loop iteration, before polling backs off. */
+/** The number of empty polls, one per event loop iteration, before backoff starts. Used only without wake-ups. */
 const EAGER_POLLS = 100;
 /** The interval between retries. A subscription whose publisher sends no wake-ups is also polled at this interval. */
 const RETRY_INTERVAL_MS = 20;
@@ -20,13 +20,13 @@ const RETRY_INTERVAL_MS = 20;
  */
 const MAX_POLL_DELAY_NS = 1_000_000_000;
 
-/** A `nextPollNs` value that requests a poll after the retry interval, for conditions that clear without a wake-up. */
+/** A `nextPollNs` value that requests a poll after `RETRY_INTERVAL_MS`. Use it if no wake-up will end the wait. */
 export const RETRY_SOON = Number.NEGATIVE_INFINITY;
 
 /** The dependencies that a client needs to run in the event loop. */
 export interface SessionRunnerConfig {
   readonly platform: Platform;
-  /** The invoker of an agent in this thread, which is called while a result is awaited. */
+  /** Runs an agent in this thread, such as a media driver. It is called while a result is awaited. */
   readonly agentInvoker: Pick<AgentInvoker, 'invoke'> | undefined;
 }
 
@@ -37,13 +37,13 @@ export interface PollableSession {
   /** Whether a caller is waiting for a result. Polling keeps the process alive only while this is true. */
   readonly isAwaited: boolean;
   /**
-   * Whether only messages on the subscription can complete a wait. If so, other signals are ignored, which matters when
-   * hundreds of clients share one Aeron client.
+   * Whether every awaited result arrives as a message on `subscription`. If so, other wake-ups are ignored, which saves
+   * work when hundreds of clients share one Aeron client.
    */
   readonly awaitsOnlyMessages?: boolean;
   /** The deadline for the next `poll` if no wake-up comes. A time in the past is treated as `RETRY_SOON`. */
   readonly nextPollNs: number;
-  /** The subscription for unsolicited messages. Undefined while the client is not connected. */
+  /** The subscription on which the server's messages can arrive at any time. Undefined while disconnected. */
   readonly subscription: Subscription | undefined;
 }
 
@@ -87,7 +87,7 @@ export class SessionRunner {
     const { clock } = this.#config.platform;
     const timeout = { clock, deadlineNs: clock.nanoTime() + timeoutMs * NS_PER_MS, error: timeoutError };
     let probeAgain = (): void => undefined;
-    // Call `probe` only after a poll, not as a separate job, so that a received response is seen before the deadline is
+    // Call `probe` directly after a poll, so that a response that has already arrived is seen before the deadline is
     // checked.
     const afterNextPoll = {
       onIdle: (callback: () => void): boolean => {
@@ -113,8 +113,8 @@ export class SessionRunner {
   }
 
   /**
-   * Stops polling, and calls the `probe` function of each pending `until` call one last time. A `probe` that has no
-   * result must then throw, or its promise never settles.
+   * Stops polling, and calls the `probe` function of each pending `until` call one last time. In that call, `probe`
+   * must return a result or throw. Otherwise its promise never settles.
    */
   stop(): void {
     this.#isStopped = true;
@@ -129,7 +129,7 @@ export class SessionRunner {
   #poll(): void {
     try {
       while (this.#pollOnce()) {
-        // the waiter needs another poll before it sleeps
+        // keep polling until the waiter is ready to sleep
       }
     } catch (error) {
       this.wake(); // An application listener threw. Schedule another poll, so that polling continues.
@@ -191,7 +191,7 @@ function pollTimeNs(nowNs: number, nextPollNs: number): number {
   return nextPollNs <= nowNs ? nowNs + RETRY_INTERVAL_MS * NS_PER_MS : Math.min(nextPollNs, nowNs + MAX_POLL_DELAY_NS);
 }
 
-/** Whether this thread has agents that must be invoked. No wake-up signals their work, so the caller must poll. */
+/** Whether this thread has agents that run only when invoked. They send no wake-ups, so the caller must poll. */
 export function hasInvokedAgents(aeron: Aeron, { agentInvoker }: SessionRunnerConfig): boolean {
   return agentInvoker !== undefined || aeron.conductorAgentInvoker !== undefined;
 }
@@ -223,7 +223,7 @@ export function pollUntil<T>(
 /** Opens a session in steps. */
 export interface SessionConnector<Session> {
   readonly step: string;
-  /** The deadline for the next `poll`, as in `PollableSession`. */
+  /** The deadline for the next `poll` if no wake-up comes. A time in the past is treated as `RETRY_SOON`. */
   readonly nextPollNs: number;
   poll(): Session | undefined;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How fragments become messages, shared by all assemblers. The first fragment starts a new message. A later fragment
+ * Reassembles fragments into messages, for all assemblers. The first fragment starts a new message. A later fragment
  * belongs to the message only if it starts where the previous one ended. After a gap the incomplete message is dropped
  * silently. A batch of fragments counts as one (see `Image.pollBatched`).
  *
@@ -28,8 +28,8 @@ export function beginMessage(
 /**
  * Adds a fragment that is not the first.
  *
- * @returns whether the message is complete. If so, the builder still expects this last fragment, so that the fragment
- * can be added again if a controlled handler aborts.
+ * @returns whether the message is complete. If so, `nextTermOffset` is not advanced, so that this last fragment can be
+ *   added again if a controlled handler aborts.
  */
 export function continueMessage(
   builder: BufferBuilder,

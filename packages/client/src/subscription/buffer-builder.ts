@@ -18,7 +18,7 @@ const NO_CAPACITY = AtomicBuffer.allocate(0);
 
 /** A buffer that grows while fragments are appended. @source aeron-client/BufferBuilder */
 export class BufferBuilder {
-  /** Term offset at which the next fragment of this message must start; -1 when no message is incomplete. */
+  /** The term offset at which the message's next fragment must start. -1 if no message is being assembled. */
   nextTermOffset = NO_TERM_OFFSET;
   #buffer: AtomicBuffer;
   #limit = 0;
@@ -50,10 +50,10 @@ export class BufferBuilder {
   }
 
   /**
-   * Sets the number of collected bytes: to drop the last ones, or to include bytes that were written directly to
-   * `buffer`.
+   * Sets the number of collected bytes. Lower it to drop the last bytes. Raise it to include bytes that were written
+   * directly to `buffer`.
    *
-   * @throws AeronError INVALID_ARGUMENT beyond the capacity.
+   * @throws AeronError INVALID_ARGUMENT if `limit` exceeds the capacity.
    */
   set limit(limit: number) {
     if (!(limit >>> 0 === limit && limit <= this.#buffer.capacity)) {
@@ -70,7 +70,7 @@ export class BufferBuilder {
     this.#completeHeader.fragmentedFrameLength = NO_LENGTH;
   }
 
-  /** Frees the memory that the collected bytes do not need. */
+  /** Shrinks the buffer to the size of the collected bytes, but not below 4096 bytes. */
   compact(): void {
     const capacity = Math.max(MIN_ALLOCATED_CAPACITY, this.#limit);
     if (capacity < this.#buffer.capacity) {
@@ -79,9 +79,10 @@ export class BufferBuilder {
   }
 
   /**
-   * Adds a fragment. Like the header methods, it takes the arguments that a poll passed, and does not check types.
+   * Adds a fragment. Pass the arguments that the fragment handler received. Their types are not checked, here or in
+   * `captureHeader` and `completeHeader`.
    *
-   * @throws AeronError INSUFFICIENT_CAPACITY beyond 2^31 - 9 bytes.
+   * @throws AeronError INSUFFICIENT_CAPACITY if the total exceeds 2^31 - 9 bytes.
    */
   append(source: AtomicBuffer, sourceOffset: number, length: number): void {
     this.appendFragments(source, sourceOffset, length, 0);
@@ -106,8 +107,8 @@ export class BufferBuilder {
     source.boundsCheck(sourceOffset, length + headersLength);
     const target = this.#buffer;
     for (let to = this.#limit, from = sourceOffset; to < requiredCapacity; to += step) {
-      // The length of the current message is not known yet. So choose the copy function by the buffer's capacity, which
-      // shows whether this session has sent large messages.
+      // The best copy function depends on the message length, which is not known yet. Use the buffer's capacity as an
+      // estimate: it shows whether this session has sent large messages.
       if (target.capacity >= LONG_MESSAGE_LENGTH) {
         copyFragment(target, to, source, from, Math.min(step, requiredCapacity - to));
       } else {
@@ -129,10 +130,10 @@ export class BufferBuilder {
   }
 
   /**
-   * Builds the header of the whole message from the header of the first fragment: with the total length, and the flags
-   * of the first and the last fragment. Its position is the end of the last fragment.
+   * Builds the header of the assembled message. It is the first fragment's header, with the total length and the
+   * combined flags of the first and last fragments. Its position is the end of the last fragment.
    *
-   * @param header of the last fragment.
+   * @param header the last fragment's header.
    */
   completeHeader(header: Header): Header {
     const completeHeader = this.#completeHeader;

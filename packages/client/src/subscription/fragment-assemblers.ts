@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The four assemblers of fragmented messages: for a subscription or for one image, and for a plain or a controlled
- * poll.
+ * Assemblers of fragmented messages. Subscriptions and single images each have two: one for `poll`, and one for
+ * `controlledPoll`.
  *
  * @hot
  */
@@ -16,19 +16,19 @@ import type { Header } from './header.ts';
 import { SessionBuilders } from './session-builders.ts';
 
 /**
- * Assembles fragmented messages. Pass `onFragment` to `poll`; the delegate then receives whole messages.
+ * Assembles fragmented messages. Pass `onFragment` to `poll`; the delegate then receives the reassembled messages.
  *
  * @source aeron-client/FragmentAssembler
  */
 export class FragmentAssembler {
-  /** Receives whole messages. */
+  /** The handler that receives the reassembled messages. */
   readonly delegate: FragmentHandler;
   /** Pass this function to `poll`. It is bound to the assembler. */
   readonly onFragment: FragmentHandler;
   readonly #builders: SessionBuilders;
 
   /**
-   * @param delegate receives whole messages.
+   * @param delegate receives the reassembled messages.
    * @param initialBufferLength initial size of the buffer for each session, in bytes. It grows as needed.
    */
   constructor(delegate: FragmentHandler, initialBufferLength = 0) {
@@ -69,14 +69,14 @@ export class FragmentAssembler {
 
 /** Like {@link FragmentAssembler}, for `controlledPoll`. @source aeron-client/ControlledFragmentAssembler */
 export class ControlledFragmentAssembler {
-  /** Receives whole messages. */
+  /** The handler that receives the reassembled messages. */
   readonly delegate: ControlledFragmentHandler;
   /** Pass this function to `controlledPoll`. It is bound to the assembler. */
   readonly onFragment: ControlledFragmentHandler;
   readonly #builders: SessionBuilders;
 
   /**
-   * @param delegate receives whole messages.
+   * @param delegate receives the reassembled messages.
    * @param initialBufferLength initial size of the buffer for each session, in bytes. It grows as needed.
    */
   constructor(delegate: ControlledFragmentHandler, initialBufferLength = 0) {
@@ -126,14 +126,14 @@ export class ControlledFragmentAssembler {
 
 /** Like {@link FragmentAssembler}, for the fragments of one image. @source aeron-client/ImageFragmentAssembler */
 export class ImageFragmentAssembler {
-  /** Receives whole messages. */
+  /** The handler that receives the reassembled messages. */
   readonly delegate: FragmentHandler;
   /** Pass this function to `Image.poll`. It is bound to the assembler. */
   readonly onFragment: FragmentHandler;
   readonly #builder: BufferBuilder;
 
   /**
-   * @param delegate receives whole messages.
+   * @param delegate receives the reassembled messages.
    * @param initialBufferLength initial size of the buffer in bytes. It grows as needed.
    */
   constructor(delegate: FragmentHandler, initialBufferLength = 0) {
@@ -173,14 +173,14 @@ export class ImageFragmentAssembler {
  * @source aeron-client/ImageControlledFragmentAssembler
  */
 export class ImageControlledFragmentAssembler {
-  /** Receives whole messages. */
+  /** The handler that receives the reassembled messages. */
   readonly delegate: ControlledFragmentHandler;
   /** Pass this function to `Image.controlledPoll`. It is bound to the assembler. */
   readonly onFragment: ControlledFragmentHandler;
   readonly #builder: BufferBuilder;
 
   /**
-   * @param delegate receives whole messages.
+   * @param delegate receives the reassembled messages.
    * @param initialBufferLength initial size of the buffer in bytes. It grows as needed.
    */
   constructor(delegate: ControlledFragmentHandler, initialBufferLength = 0) {

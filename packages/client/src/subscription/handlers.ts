@@ -66,9 +66,9 @@ export const ControlledAction = {
   ABORT: 1,
   /** Stop the poll after this fragment. */
   BREAK: 2,
-  /** Publish the position after this fragment now, so that flow control sees it, and continue. */
+  /** Mark this fragment as read immediately, so that flow control can advance, and continue the poll. */
   COMMIT: 3,
-  /** Continue. The position is published at the end of the poll. */
+  /** Continue the poll. The subscriber position is updated when the poll ends. */
   CONTINUE: 4,
 } as const;
 

@@ -35,9 +35,7 @@ export class Header {
   fragmentedFrameLength: number = NULL_LENGTH;
   /** For a batch of fragments: the payload length of each fragment. Otherwise 0. See `Image.pollBatched`. @internal */
   batchFragmentLength = 0;
-  /**
-   * The term offset at which a message batch must end: no message may start there. 0 outside `pollBatched`. @internal
-   */
+  /** The term offset before which every message of a batch must start. 0 outside `pollBatched`. @internal */
   batchLimitOffset = 0;
   /** The number of bytes after this frame that the handler consumed through `MessageBatchScanner`. @internal */
   consumedBatchLength = 0;
@@ -103,7 +101,7 @@ export class Header {
   /** A description for logs, without the payload. @cold */
   toString(): string {
     if (this.buffer.bytes.length === 0) {
-      return 'Header{no frame}'; // not in use yet, or the log is unmapped
+      return 'Header{no frame}'; // the header is not in use yet, or its log is unmapped
     }
     const location = `termId=${this.termId} termOffset=${this.termOffset} position=${this.position}`;
     const { frameLength, flags, sessionId, streamId } = this;

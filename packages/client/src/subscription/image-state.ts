@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The state of an image: its publisher, how far it was read, whether it has ended. Reading is in image.ts. After
- * closing, the properties return the last values, because the log may be unmapped.
+ * The state of an image: its publisher, how far it was read, whether it has ended. Reading is in image.ts. After the
+ * image closes, its properties return their saved final values, because the log may be unmapped.
  */
 import {
   activeTransportCount,
@@ -36,15 +36,15 @@ import {
 import type { ImageConductor, WaitOptions } from '../waiting/resource-conductor.ts';
 import type { WakeSource } from '../waiting/wait-schedule.ts';
 
-/** The `Subscription` of an image, without the members that read from it. */
+/** The `Subscription` that an image belongs to, without the methods that read messages. */
 export interface ImageSubscription {
   /** The id that identifies the subscription to the driver. */
   readonly registrationId: number;
-  /** The channel as it was added. */
+  /** The channel URI with which the subscription was added. */
   readonly channel: string;
   /** The stream within the channel. */
   readonly streamId: number;
-  /** The number of its images. */
+  /** The number of images that the subscription has. */
   readonly imageCount: number;
   /** Whether the subscription has an image that is not closed. */
   readonly isConnected: boolean;
@@ -75,7 +75,7 @@ export interface ImageParameters {
 const SPY_PREFIX = 'aeron-spy:';
 const NO_COUNTERS = AtomicBuffer.allocate(0);
 
-// The base class of `Image`. Fields that polls read have initial values, so that V8 knows their types.
+// The base class of `Image`. The fields used in polls have initial values, so that V8 knows their types.
 export abstract class ImageState {
   readonly subscription: ImageSubscription;
   readonly sessionId: number;
@@ -99,7 +99,7 @@ export abstract class ImageState {
   readonly subscriberPositionId: number;
   /** @internal The mapped log, for use by the conductor. */
   readonly logBuffers: LogBuffers;
-  /** @internal Wakes this client when the image has new data. An agent with its own watch may close this one. */
+  /** @internal Wakes this client when the image has new data. An agent that watches the image itself may close it. */
   dataWatch: Watch;
 
   /** @internal */
@@ -107,8 +107,8 @@ export abstract class ImageState {
   /** @internal */
   protected readonly consumedWaitQueue: WaitQueue;
   /**
-   * A mask for the high bits of the position. A poll wakes the driver only when these bits change, so that not every
-   * poll sends a wake-up. @internal
+   * Selects the high bits of the subscriber position. To limit wake-ups, a poll wakes the driver only when these bits
+   * change. @internal
    */
   protected readonly stepMask: number = 0;
   /** @internal */
@@ -247,7 +247,7 @@ export abstract class ImageState {
  * The number of bytes after `position` that can be read now, or as soon as their writers commit them.
  *
  * For a publication on this machine, the log's tail gives the result. The log of an image that is received over the
- * network has no tail, so its frames are walked up to the first gap.
+ * network has no tail, so its frames are scanned up to the first gap.
  */
 function lagAt(logBuffers: LogBuffers, position: number): number {
   const { metadata, termLength, initialTermId } = logBuffers;

@@ -31,13 +31,13 @@ import { corruptFrameError, corruptPositionError, type ImageParameters, ImageSta
 import { TERM_ID_WORD, WHOLE_MESSAGE } from './message-batch-scanner.ts';
 
 const ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;
-/** The second word of a frame holds version, flags and, in its upper half, the type. */
+/** The frame type is in the upper 16 bits of the header's second int32. The lower bits hold the version and flags. */
 const TYPE_SHIFT = 16;
 const LIMIT_POSITION = Expect.either(Expect.limit(0), Expect.bigint64);
 const NOTHING_READABLE = -1;
 const NO_TERM = AtomicBuffer.allocate(0);
 const NO_HEADER = new Header(0, 0);
-/** The second header word of a middle fragment. `ENDS_MESSAGE` is the flag of a message's last fragment. */
+/** Values for the header's second int32: that of a middle fragment, and the flag that marks a last fragment. */
 const MIDDLE_FRAGMENT = 0x00010000;
 const ENDS_MESSAGE = 0x00004000;
 const TWO_POW_32 = 4294967296;
@@ -50,12 +50,15 @@ export class Image extends ImageState {
   #termBuffer: AtomicBuffer = NO_TERM;
   /** The start position of the term in `#termBuffer`. It is initialised to -0.5 so that V8 stores it as a double. */
   #termBeginPosition = -0.5;
-  /** The same position as two int32 words. All positions inside a term have the same high word. */
+  /** `#termBeginPosition` as two int32 words. All positions inside a term have the same high word. */
   #termBeginLow = 0;
   #termBeginHigh = 0;
-  /** The current term id. Frames with another id are ignored: the publisher lapped this untethered subscriber. */
+  /**
+   * The current term id. A frame with another id is ignored, because the publisher has overwritten the term. This can
+   * happen to an untethered subscriber.
+   */
   #termId = 0;
-  /** The readable bytes of the current term: its length, or 0 before the first poll and after the image stops. */
+  /** The term length while the image is readable. 0 before the first poll, and after the image closes or is corrupt. */
   #readableLength = 0;
   #isReadable = true;
 
@@ -103,8 +106,8 @@ export class Image extends ImageState {
   /**
    * Like `boundedControlledPoll`, but adjacent fragments of a message are passed in one call, as a batch. The last
    * fragment of a message is passed separately. A batch counts as one fragment, and its length is the sum of its
-   * payload lengths. Only assemblers can read a batch of fragments. The handler of a whole message may also consume a
-   * message batch.
+   * payload lengths. Only an assembler can read such a batch. For an unfragmented message, the handler may also consume
+   * the following messages with a `MessageBatchScanner`.
    *
    * @internal
    */
@@ -115,8 +118,8 @@ export class Image extends ImageState {
 
   /**
    * Passes the new frames of the current term to `handler` as one block with their headers, up to `blockLengthLimit`
-   * bytes. A block ends before padding, and padding is a separate block. If the first frame is longer than the limit,
-   * nothing is read.
+   * bytes. A padding frame is always passed as a separate block. If the first frame is longer than the limit, nothing
+   * is read.
    *
    * @returns the number of bytes read.
    */
@@ -161,7 +164,7 @@ export class Image extends ImageState {
 
   /**
    * Finds the next unread data frame and skips padding before it. The frame stays valid until
-   * `advanceTo(header.position)`, so a reader can keep it for longer than a call.
+   * `advanceTo(header.position)`, so a reader can keep it after this call returns.
    *
    * @internal
    */
@@ -187,8 +190,8 @@ export class Image extends ImageState {
   /**
    * The fast path of `advanceTo` and `peekFrame`, for a reader that goes from one message to the next.
    *
-   * @returns the frame at `position` if it is a whole message in the current term. Otherwise undefined, and nothing has
-   * changed.
+   * @returns the frame at `position` if it is an unfragmented message in the current term. Otherwise undefined, and
+   *   nothing has changed.
    * @internal
    */
   advanceToMessage(position: number): Header | undefined {
@@ -249,7 +252,7 @@ export class Image extends ImageState {
         const frameOffset = offset;
         const frameLength = loadInt32Acquire(words, frameOffset >> 2);
         if (!(frameLength > 0)) {
-          break; // No frame is there yet, or the memory has been unmapped.
+          break; // No frame has been written here yet, or the log has been unmapped.
         }
         if (frameLength < headerLength || frameLength > this.#readableLength - frameOffset) {
           this.#throwCorruptFrame(frameOffset, frameLength);
@@ -267,7 +270,7 @@ export class Image extends ImageState {
     } catch (error) {
       this.#onError(error);
     } finally {
-      // Publish the position even if the error handler throws, so that no fragment is delivered twice.
+      // Update the subscriber position even if the error handler throws, so that no fragment is delivered twice.
       if (offset > initialOffset) {
         this.#publishInTerm(termId, offset);
       }
@@ -453,21 +456,22 @@ export class Image extends ImageState {
       this.consumedWaitQueue.signal();
     }
     if ((changedBits & -this.termBufferLength) !== 0) {
-      // The position has entered a new term, which may have data. Notify the waiters. Otherwise the caller would go to
-      // sleep, because a poll that only skipped the padding at the end of a term returns 0.
+      // The position has entered a new term, which may have data, so wake the readers. A poll that only skipped the
+      // padding at the end of a term returns 0, and its caller would otherwise go to sleep.
       this.dataWaitQueue.signal();
     }
   }
 
   /**
-   * Publishes a position given as a term id and offset, because passing a full position could allocate a heap number.
+   * Updates the subscriber position. Takes a term id and an offset, because passing a 64-bit position could allocate a
+   * heap number.
    */
   #publishInTerm(termId: number, offset: number): void {
     const words = this.counterValues.int32;
     const word = this.counterOffset >> 2;
     const low = (this.#termBeginLow + offset) | 0;
     // Within one term, only the low word of the position changes. The term must be checked, because the handler may
-    // have polled this image too, and moved it to another term.
+    // have polled this image re-entrantly and advanced it to another term.
     if (
       termId === this.#termId &&
       offset < this.#readableLength &&

@@ -9,7 +9,7 @@ import { DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_TERM_ID_OFFSET, FRAME_ALIGNMENT }
 import { loadInt32Acquire } from '@aeron/core/internal';
 import type { Header } from './header.ts';
 
-/** Second word of the header of an unfragmented message: version 0, both flags, type DATA. */
+/** The second int32 in the header of an unfragmented message: version 0, BEGIN and END flags, type DATA. */
 export const WHOLE_MESSAGE = 0x0001c000;
 export const TERM_ID_WORD = DATA_HEADER_TERM_ID_OFFSET >> 2;
 /** The maximum number of messages in a batch. */
@@ -19,8 +19,8 @@ const ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;
 
 export class MessageBatchScanner {
   /**
-   * The offset in `header.buffer` and the length of each message that `scan` found. Use these, and do not read a
-   * frame's length again, because a publisher can change the shared memory.
+   * The offsets (in `header.buffer`) and the lengths of the messages that `scan` found. Do not read a length from its
+   * frame again, because a publisher could have changed it in shared memory.
    */
   readonly offsets = new Int32Array(MAX_BATCH_MESSAGES + 1);
   readonly lengths = new Int32Array(MAX_BATCH_MESSAGES);
@@ -38,7 +38,8 @@ export class MessageBatchScanner {
   }
 
   /**
-   * Finds the batch of messages that follows the handler's message. An assembled message never has a batch.
+   * Finds the batch of messages that follows the handler's message. If that message was reassembled from fragments, the
+   * batch is empty.
    *
    * @param length the length of the handler's message, at least the length of the prefix.
    * @returns the number of messages in the batch, excluding the handler's.

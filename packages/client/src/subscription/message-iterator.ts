@@ -3,8 +3,8 @@
  * `for await` over a subscription. The iterator is pull-based: it reads a message when the loop asks for it. Other
  * messages stay unread in the log, so flow control limits the publisher and memory stays bounded.
  *
- * Available messages are yielded within the current event loop iteration for about a millisecond. Then the iterator
- * lets other event loop work run.
+ * While messages are available, the iterator delivers them for about a millisecond, and then lets the event loop run
+ * other work.
  */
 import { AeronError } from '@aeron/core';
 import {
@@ -81,7 +81,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   #removeAbortListener: () => void = () => undefined;
   #hasStarted = false;
   #isDone = false;
-  /** The last list of images that was not empty. Only kept for `endOnDisconnect`. */
+  /** The subscription's most recent non-empty list of images. Tracked only if `endOnDisconnect` is set. */
   #lastImages: readonly Image[] = [];
   #failure: { readonly reason: unknown } | undefined;
 
@@ -149,8 +149,8 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   }
 
   /**
-   * Handles `next` at the start and after the end of an iteration. It uses the client's shared time slice, so that many
-   * short iterations cannot block the event loop.
+   * Handles the first `next` call, and calls after the iteration has ended. These calls periodically yield to the event
+   * loop, so that many short iterations cannot block it.
    */
   #nextAtStartOrEnd(): Promise<IteratorResult<Message, undefined>> {
     if (!this.#hasStarted) {
@@ -198,7 +198,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     }
   }
 
-  /** Resolves pending requests while messages are available and the time slice is not over. */
+  /** Resolves pending `next()` calls while messages are available and the time slice has not expired. */
   #serve(): void {
     try {
       while (this.#requests.length > 0) {
@@ -215,7 +215,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     }
   }
 
-  /** Tries to resolve the first request. @returns whether to continue in this event loop iteration. */
+  /** Tries to resolve the oldest pending `next()` call. @returns whether to continue in this event loop iteration. */
   #step(): boolean {
     if (this.#waiter.isSliceOver) {
       this.#waiter.yieldToEventLoop(this.#onScheduled);
@@ -269,7 +269,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     }
   }
 
-  /** Rejects the pending calls of `next`, or the next call if there are none. */
+  /** Rejects the pending `next()` calls. If none is pending, the following call rejects. */
   #fail(reason: unknown): void {
     this.#failure = { reason };
     if (this.#requests.length > 0) {

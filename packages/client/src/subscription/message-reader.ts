@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads single messages from a subscription. A message that is returned as a view counts as read only when the next one
- * is requested or reading stops. Until then the publisher cannot overwrite the message's bytes.
+ * Reads single messages from a subscription. A message that is returned as a view of the log, without copying, counts
+ * as read only when the next one is requested or reading stops. Until then the publisher cannot overwrite the message's
+ * bytes.
  *
  * Each subscription has one reader. It keeps the fragments of incomplete messages, so reading can stop and continue at
  * any point.
@@ -33,7 +34,7 @@ export interface ReadMode {
   readonly copy: boolean;
   /** Whether fragments are assembled. If not, each fragment is a message. */
   readonly assemble: boolean;
-  /** The maximum number of fragments to read from one image before moving to the next, and also in one `read`. */
+  /** The maximum number of fragments per `read` call. Also the most that are read from one image in a row. */
   readonly fragmentLimit: number;
 }
 
@@ -65,7 +66,10 @@ export class MessageReader {
     this.#source = source;
   }
 
-  /** Reserves the reader for one iteration, since two would invalidate each other's views. @throws AeronError AERON. */
+  /**
+   * Reserves the reader for one iterator. Two iterators would invalidate each other's uncopied messages. @throws
+   * AeronError AERON.
+   */
   acquire(owner: object): void {
     if (this.#owner !== undefined && this.#owner !== owner) {
       throw new AeronError('AERON', 'the subscription already has an active iterator: close it first');
@@ -90,7 +94,7 @@ export class MessageReader {
     if (header === undefined) {
       return this.#readAnyImage(mode);
     }
-    // The fast path: the next view from the same image.
+    // The fast path: return the same image's next message, without copying it.
     const { buffer, offset } = header;
     const length = (buffer.int32[offset >> 2] as number) - DATA_HEADER_BLOCK_LENGTH;
     const position = this.#heldPosition + alignFrame(length + DATA_HEADER_BLOCK_LENGTH);
@@ -174,7 +178,7 @@ export class MessageReader {
     return undefined;
   }
 
-  /** Marks a message as read. A copy counts as read immediately. A view counts as read only with the next `read`. */
+  /** Marks a copied message as read now. A view of the log is marked as read only by the next `read` call. */
   #markRead(image: Image, position: number, isCopy: boolean): void {
     if (isCopy) {
       image.advanceTo(position);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A message as an iteration yields it: the payload, and the values of its frame header. The header values stay valid
+ * A message from `Subscription.messages`: the payload, and the values of its frame header. The header values stay valid
  * after the iteration has moved on. The payload stays valid only if it is a copy, not a view of the log.
  *
  * Creating a Buffer takes longer than reading a small message. So a message only records where its payload is, until
@@ -41,7 +41,7 @@ export class Message {
   #data: Buffer | undefined;
 
   /**
-   * Creates a message. Applications get their messages from an iteration instead.
+   * Creates a message. Applications get their messages from `Subscription.messages` instead.
    *
    * @param view holds the payload at `offset`.
    * @param header the header of the frame. Its values are copied.
@@ -172,8 +172,8 @@ function copyPayloadBytes(buffer: AtomicBuffer, offset: number, length: number):
 
 /**
  * The size of a memory block that the copies of small messages share. It is the largest size that Node allocates from
- * its buffer pool. Pooled memory cannot be transferred to another thread, so transferring one message cannot detach the
- * block that other messages use.
+ * its buffer pool. Pooled memory cannot be transferred to another thread, so posting one message to a worker cannot
+ * invalidate the other messages in the block.
  */
 const BLOCK_LENGTH = 4088;
 const MAX_SHARED_LENGTH = 512;

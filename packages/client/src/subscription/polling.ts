@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Polls a subscription from the event loop, so that an application needs no polling loop, which would block the event
- * loop.
+ * Polls a subscription from the event loop. An application then needs no polling loop of its own, which would block.
  */
 import type { IdleStrategy } from '@aeron/core/internal';
 import { checkArgument, checkOptions, checkSynchronous, Expect, ExpectObject, onAbort } from '@aeron/core/internal';
@@ -35,11 +34,11 @@ export interface Pollable {
   poll(handler: FragmentHandler, fragmentLimit: number): number;
 }
 
-/** Active polling, started by `Subscription.startPolling`. */
+/** A handle to a running poll loop, returned by `Subscription.startPolling`. */
 export class Polling {
   /**
-   * Resolves when polling was stopped or the subscription was closed. Rejects when the client fails, and when a poll
-   * throws, that is, when the subscriber error handler throws. The client's error handler receives that error, too.
+   * Resolves when polling was stopped or the subscription was closed. Rejects when the client fails, or when the
+   * subscriber error handler throws. The client's error handler also receives the error.
    */
   readonly finished: Promise<void>;
   readonly #pollable: Pollable;

@@ -160,8 +160,8 @@ export class Subscription {
     const length = images.length;
     const startIndex = this.#nextStartIndex(length);
     let fragmentsRead = 0;
-    // One loop handles the wrap-around, so that `poll` has a single call site. V8 inlines only a limited amount of
-    // code.
+    // Use one loop that wraps around, not two, so that V8 has to inline `Image.poll` only once. Its inlining budget is
+    // limited.
     for (let i = startIndex; i < startIndex + length && fragmentsRead < fragmentLimit; i++) {
       fragmentsRead += (images[i < length ? i : i - length] as Image).poll(handler, fragmentLimit - fragmentsRead);
     }
@@ -225,16 +225,12 @@ export class Subscription {
   }
 
   /**
-   * Like `messages`, but yields an array of the available messages each time, with at most `maxMessages`. For streams
-   * with many small messages this takes less than half the time. The messages are copies.
+   * Like `messages`, but yields the available messages in arrays of at most `maxMessages`. With many small messages,
+   * this is more than twice as fast as `messages`. The messages are copies.
    *
    * @throws the signal's reason, or the client's fatal error, such as DriverTimeoutError.
-   * @example
-   * for await (const batch of subscription.batches()) {
-   *   for (const message of batch) {
-   *     console.log(message.text());
-   *   }
-   * }
+   * @example for await (const batch of subscription.batches()) { for (const message of batch) {
+   *   console.log(message.text()); } }
    * @cold
    */
   batches(options: BatchesOptions = {}): AsyncGenerator<Message[], undefined> {
@@ -249,8 +245,8 @@ export class Subscription {
   }
 
   /**
-   * Polls from the event loop until stopped. To receive whole messages, pass the `onFragment` of a
-   * {@link FragmentAssembler}.
+   * Polls from the event loop until stopped. To receive reassembled messages, pass the `onFragment` of a {@link
+   * FragmentAssembler}.
    *
    * @param options see {@link PollingOptions}.
    * @cold
@@ -333,7 +329,7 @@ export class Subscription {
     return this.channelStatus === CHANNEL_ACTIVE ? this.#conductor.localSocketAddresses(this.#channelStatusId) : [];
   }
 
-  /** The first local address, cached once it is known. */
+  /** The first of `localSocketAddresses`, or undefined while there is none. Cached once it is known. */
   get resolvedEndpoint(): string | undefined {
     this.#resolvedEndpoint ??= this.localSocketAddresses[0];
     return this.#resolvedEndpoint;

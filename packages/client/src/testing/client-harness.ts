@@ -12,7 +12,7 @@ export class ClientHarness {
   readonly aeron: Aeron;
   /** Errors that the error handler received. */
   readonly errors: Error[];
-  /** Whether the driver reads commands and writes its heartbeat while time passes. */
+  /** Whether the fake driver reads commands and writes its heartbeat on each `tick`. */
   isDriverAlive = true;
 
   private constructor(driver: FakeDriver, aeron: Aeron, errors: Error[]) {
@@ -49,7 +49,7 @@ export class ClientHarness {
     promise.then(settled, settled);
     for (let elapsedMs = 0; !isSettled; elapsedMs++) {
       if (elapsedMs > limitMs) {
-        throw new Error(`not settled: limitMs=${limitMs}`);
+        throw new Error(`promise has not settled: limitMs=${limitMs}`);
       }
       this.tick();
       await flushPromises();

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * For tests: the driver's side of shared memory in a simulated world, without a driver. The test decides when commands
- * are read and whether they are acknowledged, rejected or ignored. It can also send any event, including invalid ones.
+ * For tests: a fake driver that uses the same shared memory as a real one, in a simulated world. The test decides when
+ * commands are read and whether they are acknowledged, rejected or ignored. It can also send any event, including
+ * invalid ones.
  */
 
 import {
@@ -61,7 +62,7 @@ export const FAKE_METADATA: CncMetadata = {
   toClientsBufferLength: 64 * 1024 + BROADCAST_TRAILER_LENGTH,
   countersMetadataBufferLength: COUNTER_COUNT * 512,
   countersValuesBufferLength: COUNTER_COUNT * 128,
-  // Large enough for a stack trace, which contains the path of the checkout in each line.
+  // Large enough for a stack trace, each line of which contains the repository's absolute path.
   errorLogBufferLength: 512 * 1024,
   clientLivenessTimeoutNs: 10_000_000_000,
   startTimestampMs: 0,
@@ -170,13 +171,13 @@ export class FakeDriver {
     return command.fields;
   }
 
-  /** Creates the heartbeat counter of a client, as a driver does with the client's first resource. */
+  /** Creates the heartbeat counter of a client, as a real driver does when the client adds its first resource. */
   addHeartbeatCounter(clientId: number): number {
     const { typeId, key, label } = heartbeatCounter(DRIVER_COUNTERS.CLIENT_HEARTBEAT, clientId);
     return this.counters.allocate(label, typeId, (buffer) => buffer.putUint8Array(0, key));
   }
 
-  /** Creates a log that is connected and can be published to. */
+  /** Creates a log buffer that is marked as connected, so that offers to it succeed. */
   addStream(registrationId: number, isExclusive = false): FakeStream {
     const sessionId = this.#nextSessionId++;
     const log = createLog(this.platform.mapper, `${FAKE_DIRECTORY}/publications/${registrationId}.logbuffer`, {
@@ -378,7 +379,7 @@ export class FakeDriver {
   }
 }
 
-/** Copies byte arrays, because the ring clears its memory after delivery. */
+/** Copies the byte array fields, because the ring buffer zeroes a command after it has been read. */
 function copyFields(fields: DissectedFields): DissectedFields {
   return Object.fromEntries(
     Object.entries(fields).map(([name, value]) => [name, value instanceof Uint8Array ? value.slice() : value]),

@@ -68,7 +68,7 @@ export interface MemoryLogOptions {
 
 export interface RawFrame {
   readonly payload?: Uint8Array;
-  /** The stored length. By default the length of the payload and its header. */
+  /** The frame length to write into the header. By default, the length of the payload plus the header. */
   readonly frameLength?: number;
   readonly flags?: number;
   readonly type?: number;
@@ -150,7 +150,7 @@ export class MemoryLog {
     this.append({ type: PADDING_FRAME_TYPE, frameLength: remaining });
   }
 
-  /** Clears a term, as the driver does before it is reused. */
+  /** Zeroes a term buffer, as the driver does before the buffer is reused. */
   clean(partitionIndex: number): void {
     this.logBuffers.terms[partitionIndex]?.setMemory(0, this.termLength, 0);
   }

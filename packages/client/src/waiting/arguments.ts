@@ -11,7 +11,7 @@ export function timeoutOptionMs(options: WaitOptions): number | undefined {
   return toMilliseconds('timeoutMs', options.timeoutMs);
 }
 
-/** Validates an id and converts it to a number. Real ids are safe integers, so a larger one matches nothing. */
+/** Validates an id and converts it to a number. Lost precision is harmless, because no real id exceeds 2^53. */
 export function checkedId(value: number | bigint, name: string): number {
   checkArgument(name, value, Expect.int64);
   return Number(value);

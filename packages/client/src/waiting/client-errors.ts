@@ -16,7 +16,7 @@ export class RegistrationError extends AeronError {
   override readonly name = 'RegistrationError';
   /** Correlation id of the rejected command. */
   readonly correlationId: number;
-  /** Name of the driver's error code, such as INVALID_CHANNEL. UNKNOWN_CODE_VALUE if unknown to this version. */
+  /** Name of the driver's error code, such as INVALID_CHANNEL. UNKNOWN_CODE_VALUE for an unrecognised code. */
   readonly errorCode: string;
   /** Number of the driver's error code. */
   readonly errorCodeValue: number;

@@ -60,8 +60,8 @@ export class ClientGuard {
   /**
    * Calls an application handler.
    *
-   * @throws AeronError TERMINATED when the handler throws it to close the client. All other errors go to the error
-   * handler.
+   * @throws AeronError TERMINATED if the handler throws that error in order to close the client. All other errors go to
+   *   the error handler.
    */
   callBack(handler: () => unknown): void {
     const wasInCallback = this.#isInCallback;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The client operations that publications, subscriptions and images use. They see only these interfaces, so tests can
- * create them without a client.
+ * The client operations that publications, subscriptions and images use. These classes depend only on the interfaces
+ * here, so tests can create them without a client.
  */
 
 import type { Clock, Duration, Scheduler } from '@aeron/core/internal';
@@ -34,7 +34,7 @@ export interface ResourceConductor {
   readonly clock: Clock;
   readonly scheduler: Scheduler;
   readonly waitSchedule: WaitSchedule;
-  /** Whether the application runs the client's duty cycles. */
+  /** Whether the application runs the client's duty cycles itself (`useConductorAgentInvoker`). */
   readonly isInvoked?: boolean;
   /** Passes an error to the application's error handler. */
   reportError(error: unknown): void;
@@ -44,7 +44,9 @@ export interface ResourceConductor {
   localSocketAddresses(channelStatusId: number): string[];
   /** Runs a duty cycle of the client, so that a waiting resource sees the driver's messages. @returns work count. */
   service(): number;
-  /** Adds or removes a destination. Returns the correlation id, which is an added destination's registration id. */
+  /**
+   * Adds or removes a destination. Returns the correlation id. After an add, that id also identifies the destination.
+   */
   changeDestination(change: DestinationChange, options?: WaitOptions): Promise<number>;
   /** Like `changeDestination`, but without waiting. Returns the correlation id, for `aeron.isCommandActive`. */
   asyncChangeDestination(change: DestinationChange): number;

@@ -28,19 +28,18 @@ export type WaitPlatform = Pick<Platform, 'clock' | 'scheduler'> & Partial<Pick<
 
 export class WaitSchedule {
   readonly platform: WaitPlatform;
-  /** Undefined if the driver sends no wake-ups. */
+  /**
+   * The shared file through which the driver and its clients wake each other. Undefined if the driver sends no
+   * wake-ups.
+   */
   readonly file: WakeFile | undefined;
   readonly schedule: Schedule;
-  /**
-   * Notified by any event of this client: a driver event, new image data, or a back-pressured publication's new limit.
-   */
+  /** Notified on every event of this client: a driver event, new data in an image, or the end of back pressure. */
   readonly anyEventSource: WakeSource;
   readonly yielder: EventLoopYielder;
   readonly #sleeper = new Sleeper();
   readonly #watches = new WatchSet(this.#sleeper);
-  /**
-   * One callback per agent watch. When a source's `agentJob` changes, each callback redirects its watch to the new job.
-   */
+  /** One callback for each watch that wakes the agent. It moves the watch to the new job when `agentJob` changes. */
   readonly #agentRoutes = new Set<(changed: WakeSource) => void>();
   readonly #timer: DeadlineTimer;
   /** The `setImmediate` handle of the next pass. */
@@ -78,8 +77,8 @@ export class WaitSchedule {
   }
 
   /**
-   * Watches a wait queue. Its signals wake the waiters that sleep on `source` or on `anyEventSource`, and the agent
-   * that runs the client.
+   * Watches a wait queue. A signal on it wakes the agent that runs the client, and the waiters that sleep on `source`
+   * or on `anyEventSource`.
    */
   watch(waitQueue: WaitQueue, kind: WatchKind, source?: WakeSource): Watch {
     const sourceWatch = source?.watch(waitQueue, kind);
@@ -99,7 +98,7 @@ export class WaitSchedule {
     };
   }
 
-  /** Moves the agent's watches to the right job. Call it when the `agentJob` of a source has changed. */
+  /** Moves the agent's watches to the source's new `agentJob`. Call it when that job has changed. */
   reroute(changed: WakeSource): void {
     for (const route of this.#agentRoutes) {
       route(changed);
@@ -107,7 +106,7 @@ export class WaitSchedule {
   }
 
   /**
-   * Makes a job due.
+   * Schedules a job for the next pass.
    *
    * @param keepAlive whether the process stays alive until the job has run. If not, the job can run a millisecond late.
    */
@@ -120,13 +119,13 @@ export class WaitSchedule {
     job.wake();
   }
 
-  /** Makes a job due after `delayMs`, which is an integer number of milliseconds. */
+  /** Schedules a job to run after `delayMs`, which must be an integer. */
   scheduleAfter(job: Job, delayMs: number): void {
     // Subtract 0.5 ms, because a timer can fire early, and the job would then have to wait for a second timer.
     job.wakeAt(this.platform.clock.nanoTime() + (delayMs - 0.5) * NS_PER_MS);
   }
 
-  /** Closes a job, and cancels the immediate and the timer if no other job needs them. */
+  /** Closes a job, and cancels the pending `setImmediate` and timer if no other job needs them. */
   remove(job: Job): void {
     job.close();
     if (!this.schedule.isDue) {
@@ -138,7 +137,7 @@ export class WaitSchedule {
     this.#scheduleNextPass();
   }
 
-  /** Yields the CPU at most once per pass, however many loops are spinning. */
+  /** Yields the CPU to other threads, at most once per pass, even if many waiters are spinning. */
   yieldCpu(): void {
     if (!this.#hasYielded) {
       this.#hasYielded = true;
@@ -193,8 +192,8 @@ export class WaitSchedule {
   }
 
   /**
-   * The time of the next pass if nothing signals. It includes the sweep for lost wake-ups only if there is a wake pipe,
-   * because otherwise all waiters poll.
+   * The time of the next pass if no signal arrives. With a wake pipe, this includes the periodic check for lost
+   * wake-ups. Without one, that check is unnecessary, because all waiters poll.
    */
   #nextDeadlineNs(): number {
     const { nextDeadlineNs, nextSweepNs } = this.schedule;
@@ -203,8 +202,8 @@ export class WaitSchedule {
 
   #runPass(): void {
     this.#hasYielded = false;
-    // After an exception, this pass only completes the interrupted pass. Other due jobs may need one more pass, so keep
-    // the process alive until then.
+    // If the previous pass threw, this pass only runs the jobs that it skipped. Other ready jobs may need one more
+    // pass, so keep the process alive until then.
     this.#wantsRefedImmediate = this.#hasThrown;
     this.#hasThrown = true;
     this.#isInPass = true;
@@ -222,7 +221,7 @@ export class WaitSchedule {
     }
   }
 
-  /** Schedules the next pass: immediately if work is due, and otherwise at the next signal or deadline. */
+  /** Schedules the next pass: immediately if a job is ready to run, and otherwise at the next signal or deadline. */
   #scheduleNextPass(): void {
     if (this.#isInPass) {
       return;
@@ -273,17 +272,17 @@ interface SleepingWaiter {
 }
 
 /**
- * Something that a `Waiter` can sleep on: a subscription, the window of a publication, or all events of a client. The
- * source's wait queues belong to one job. They are armed only while a waiter sleeps, so a producer pays nothing for a
- * consumer that is busy or polls on its own.
+ * An event source that a `Waiter` can sleep on: a subscription, a publication's flow-control window, or all events of a
+ * client. One job watches the source's wait queues. It requests wake-ups from them (arms them) only while a waiter
+ * sleeps. So a producer sends no wake-ups to a consumer that is busy or polling.
  */
 export class WakeSource {
   readonly waitSchedule: WaitSchedule;
-  /** The agent job that this source wakes; see `registerJob`. */
+  /** The job that this source wakes in the agent that runs the client; see `registerJob`. */
   agentJob: Job | undefined = undefined;
   /** Changes with each `notify`. A waiter may sleep only if it has polled since the last change. */
   version = 0;
-  /** Whether the source has a producer that sends no wake-ups. Updated at each attempt to arm the wait queues. */
+  /** Whether one of the source's producers sends no wake-ups. Updated whenever wake-ups are requested. */
   hasUnsignalledProducer = false;
   readonly #sleepingWaiters: SleepingWaiter[] = [];
   /** The job that owns this source's wait queues. Undefined while it has none. */
@@ -312,9 +311,9 @@ export class WakeSource {
   }
 
   /**
-   * Makes the wait queues of this source wake `job`, which belongs to the agent that runs the client. The job that is
-   * set for `WaitSchedule.anyEventSource` is woken by the driver's events, and by the wait queues of all sources that
-   * have no dedicated job.
+   * Makes the wait queues of this source wake `job`, which belongs to the agent that runs the client. A job that is
+   * registered on `WaitSchedule.anyEventSource` is woken by the driver's events, and by every source without a
+   * registered job.
    */
   registerJob(job: Job | undefined): void {
     this.agentJob = job;
@@ -323,8 +322,8 @@ export class WakeSource {
   }
 
   /**
-   * Makes sure that the source is notified of any new work. If a wait queue is not armed, the schedule's next pass arms
-   * the queue and notifies the source.
+   * Makes sure that the source is notified of any new work. If wake-ups are not yet requested from a wait queue, the
+   * next pass requests them and notifies the source.
    *
    * @param pollIntervalMs if a producer sends no wake-ups, the source is notified after this time instead.
    */
@@ -341,7 +340,7 @@ export class WakeSource {
     }
   }
 
-  /** Wakes `waiter` with the next `notify`. */
+  /** Registers `waiter`, so that the next `notify` wakes it. */
   add(waiter: SleepingWaiter): void {
     this.#sleepingWaiters.push(waiter);
   }
@@ -358,7 +357,9 @@ export class WakeSource {
     }
   }
 
-  /** Wakes the sleeping waiters and the agent's job, after a change that no wait queue signals, like a new image. */
+  /**
+   * Wakes the sleeping waiters and `agentJob`. Call it after a change that no wait queue signals, such as a new image.
+   */
   notify(): void {
     this.agentJob?.wake();
     this.#wakeSleeping();
@@ -382,8 +383,8 @@ export class WakeSource {
       return 0;
     };
     const job = this.waitSchedule.schedule.add({ doWork }, { stage: SOURCE_STAGE, startsIdle: true });
-    // Read `canBeWoken` before arming. Both claim the wake pipe, but only `canBeWoken` also starts listening to the
-    // pipe.
+    // Read `canBeWoken` before the job requests wake-ups. Either step claims the wake pipe, but only `canBeWoken`
+    // starts listening to it.
     job.isWatching = this.#sleepingWaiters.length > 0 && this.waitSchedule.canBeWoken;
     this.#job = job;
     return job;

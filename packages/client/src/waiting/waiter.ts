@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How code in the application's event loop waits (docs/internals/transport.md#waiting-in-a-client). A `Waiter` is the
- * job of one loop, and decides when that loop polls next. `waitUntil` is the loop of every call that waits for a
- * condition.
+ * How code in the application's event loop waits (docs/internals/transport.md#waiting-in-a-client). Each polling loop
+ * has a `Waiter`, which decides when the loop polls next. Every call that waits for a condition uses the loop in
+ * `waitUntil`.
  */
 
 import { AeronError } from '@aeron/core';
@@ -44,7 +44,10 @@ export interface WaiterOptions {
   readonly idleStrategy?: IdleStrategy | undefined;
   /** Whether a scheduled callback keeps the process alive. Default true. */
   readonly keepAlive?: boolean | undefined;
-  /** Without wake-ups, the number of polls, one per event loop iteration, before backing off to 1 ms. Default 1000. */
+  /**
+   * The number of polls, one per event loop iteration, before backing off to 1 ms. Used only without wake-ups. Default
+   * 1000.
+   */
   readonly eagerPolls?: number;
   /** Whether the loop must keep polling, because it also waits for a condition that nothing signals. Default false. */
   readonly mustPoll?: boolean | undefined;
@@ -63,7 +66,7 @@ export class Waiter {
   readonly #mustPoll: boolean;
   readonly #spin: Spin;
   #source: WakeSource;
-  /** The version of the source before the last poll. */
+  /** The source's `version` before the last poll. A different value means that the source was notified since. */
   #version: number;
   /** This waiter's job in the schedule. It exists from the first wait until `cancel`. */
   #job: Job | undefined;
@@ -72,13 +75,13 @@ export class Waiter {
   #state: 'due' | 'sleeping' | 'polling' = 'due';
   #keepAlive: boolean;
   /**
-   * The value of `keepAlive` at the start of this time slice. If true, the loop keeps spinning for the whole slice,
-   * because a caller that just received its response often calls again immediately.
+   * The value of `keepAlive` at the start of this time slice. If true, the loop may spin during this slice even after
+   * `keepAlive` is cleared, because a caller that just received its response often calls again immediately.
    */
   #wasKeptAlive = false;
   #idleRounds = 0;
   #workCount = 0;
-  /** The number of fragments between two clock reads. */
+  /** The number of fragments to process before reading the clock again. */
   #stride = 1;
   #lastReadNs: number;
   #sliceStartNs: number;
@@ -124,7 +127,7 @@ export class Waiter {
     }
   }
 
-  /** Whether other event loop work should run before the next poll. */
+  /** Whether the loop has used up its time slice, and should yield to the event loop before the next poll. */
   get isSliceOver(): boolean {
     return this.#isSliceOver;
   }
@@ -152,8 +155,8 @@ export class Waiter {
   /**
    * Decides how to wait after a poll that found nothing.
    *
-   * @param mustPoll whether the caller also waits for an unsignalled condition.
-   * @returns true: poll again now. false: `callback` is scheduled for the next poll; `cancel` prevents it.
+   * @param mustPoll whether the caller also waits for a condition that causes no wake-up.
+   * @returns true if the caller should poll again now. False if `callback` was scheduled to run the next poll.
    */
   onIdle(callback: () => void, mustPoll = this.#mustPoll): boolean {
     const source = this.#source;
@@ -161,7 +164,7 @@ export class Waiter {
       return this.#followStrategy(callback);
     }
     if (source.hasUnsignalledProducer) {
-      // Keep trying to arm the wait queues, to find out when the producer that sends no wake-ups is gone.
+      // Keep requesting wake-ups, in order to notice when every remaining producer can send them.
       source.expectSignal(MIN_POLL_DELAY_MS);
       return this.#followStrategy(callback);
     }
@@ -194,14 +197,14 @@ export class Waiter {
     this.#source.waitSchedule.scheduleAfter(this.#suspend(callback, 'polling'), delayMs);
   }
 
-  /** Schedules `callback` for the next event loop iteration; `cancel` prevents it. */
+  /** Schedules `callback` for the next event loop iteration. `cancel` unschedules it. */
   yieldToEventLoop(callback: () => void, keepAlive = this.#keepAlive || this.#wasKeptAlive): void {
     this.#source.waitSchedule.scheduleNow(this.#job ?? this.#addJob(), keepAlive);
     this.#endSleep();
     this.#callback = callback;
   }
 
-  /** Waits until the next poll is due. @param workCount the work count of the last poll. */
+  /** Waits until it is time to poll again. @param workCount the work count of the last poll. */
   async untilNextPoll(workCount: number): Promise<void> {
     if (workCount > 0) {
       this.recordWork(workCount);
@@ -224,7 +227,7 @@ export class Waiter {
     }
   }
 
-  /** Sets a deadline for the current sleep. Only the earliest is kept, so call it again before each sleep. */
+  /** Sets a deadline for the current sleep. Only the earliest deadline is kept, so call this before every sleep. */
   wakeAt(deadlineNs: number): void {
     (this.#job ?? this.#addJob()).wakeAt(deadlineNs);
   }
@@ -240,8 +243,8 @@ export class Waiter {
   }
 
   /**
-   * Tells the waiter that work is expected soon. Resets the idle strategy, and moves the next poll forward unless the
-   * loop sleeps until a signal.
+   * Tells the waiter that work is expected soon. Resets the idle strategy, and polls in the next pass, unless the loop
+   * is sleeping until a signal.
    */
   expectWork(): void {
     const callback = this.#callback;
@@ -251,7 +254,10 @@ export class Waiter {
     }
   }
 
-  /** Cancels the scheduled callback and deadline, and leaves the schedule. The waiter can be reused. */
+  /**
+   * Cancels the scheduled callback and deadline, and removes this waiter's job from the schedule. The waiter can be
+   * reused.
+   */
   cancel(): void {
     const job = this.#job;
     this.#callback = undefined;
@@ -361,8 +367,8 @@ export function waitUntil<T>(
         } else {
           waiter.wakeAt(timeout?.deadlineNs ?? Number.POSITIVE_INFINITY);
           if (waiter.onIdle(attempt)) {
-            // Probe again in a microtask, and not directly. A repeated probe may run the client's duty cycle, and the
-            // caller may be inside one of the client's handlers.
+            // Probe again in a microtask, not synchronously. Every probe after the first may run the client's duty
+            // cycle, which is unsafe if the caller is inside one of the client's handlers.
             realTime.queueMicrotask(attempt);
           }
         }
