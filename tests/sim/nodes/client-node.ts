@@ -3,7 +3,9 @@
  * A simulated application with one client: its open resources, its pending requests, and whether the driver may still
  * consider it alive. The actions are in ../actions.
  */
+
 import { Aeron, type Counter, type Image, type Publication, RegistrationError } from '@aeron/client';
+import { findHeartbeatCounterId } from '@aeron/codecs/internal';
 import { isAeronError } from '@aeron/core';
 import type { SimulatedPlatform, SimulatedWorld } from '@aeron/core/internal-testing';
 import { expectThat, InvariantViolation } from '../model/expect.ts';
@@ -134,7 +136,7 @@ export class ClientNode {
       this.#onClientEnded();
       return workCount;
     }
-    expectThat(!this.willTimeOut, () => `${this.name} goes on although the driver must have given it up`);
+    expectThat(!this.willTimeOut, () => `${this.name} continues although the driver must have removed it`);
     const isNoticed = this.isServed || this.driver.absentNs < END_NOTICED_LIMIT_NS;
     expectThat(isNoticed, () => `${this.name} has not noticed the end of the driver: absentNs=${this.driver.absentNs}`);
     this.#collectResponses(nowNs);
@@ -159,7 +161,8 @@ export class ClientNode {
   pause(durationNs: number, isTooLong: boolean): void {
     this.state = 'paused';
     this.pausedUntilNs = this.#dependencies.world.nowNs + durationNs;
-    if (isTooLong) {
+    // The driver has nothing to remove for a client that has no resource and no pending request.
+    if (isTooLong && (this.isKnown || this.pending.length > 0)) {
       this.willTimeOut = true;
       this.#countTimeout();
       this.#abandonPublishers();
@@ -167,6 +170,13 @@ export class ClientNode {
   }
 
   resume(): void {
+    // A driver that was paused too has not removed the client, which may therefore continue. The model has already
+    // abandoned its resources, so it kills the client.
+    if (this.willTimeOut && this.driver.wasHeldUp && this.#hasHeartbeatCounter) {
+      this.platform.crash();
+      this.#forget();
+      return;
+    }
     this.state = 'live';
     const nowNs = this.#dependencies.world.nowNs;
     for (const each of this.pending) {
@@ -210,6 +220,10 @@ export class ClientNode {
 
   #noteLastCommand(): void {
     this.driver.clientTimeouts.onLastCommand(this.driver.commandPosition, this.lastInvokedNs - KEEP_ALIVE_INTERVAL_NS);
+  }
+
+  get #hasHeartbeatCounter(): boolean {
+    return findHeartbeatCounterId(this.aeron.countersReader, this.aeron.clientId) >= 0;
   }
 
   #countTimeout(): void {

@@ -411,6 +411,15 @@ describe('liveness', () => {
     expect(harness.errors).toHaveLength(1);
   });
 
+  it('closes the client after a pause before its first response, because that counter may have been freed', () => {
+    const harness = ClientHarness.open({ useConductorAgentInvoker: true });
+    harness.aeron.asyncAddCounter(1001, 'orders');
+    harness.driver.world.step(10_100 * 1_000_000);
+    harness.driver.heartbeat();
+    harness.aeron.conductorAgentInvoker?.invoke();
+    expect(harness.errors).toMatchObject([{ code: 'CONDUCTOR_SERVICE_TIMEOUT' }]);
+  });
+
   it('emits close in the same event loop iteration in which an error closes the resources', async () => {
     const { harness, publication } = await openWithImage({ useConductorAgentInvoker: true });
     const seen: string[] = [];

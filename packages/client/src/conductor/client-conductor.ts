@@ -251,9 +251,10 @@ export class ClientConductor implements Agent, ConductorDependencies {
 
   #checkTimeouts(): number {
     const nowNs = this.config.platform.clock.nanoTime();
+    const hasPendingCommands = this.commands.pendingCount > 0;
     let workCount = this.commands.rejectExpired(nowNs);
     if (nowNs - this.#liveness.lastServiceNs > this.config.settings.idleSleepDurationNs) {
-      this.#liveness.onService(nowNs);
+      this.#liveness.onService(nowNs, hasPendingCommands);
       workCount += this.#liveness.keepAlive(nowNs);
       workCount += this.logs.unmapExpired(nowNs);
     }

@@ -70,10 +70,12 @@ export class Liveness {
     return this.#lastServiceNs;
   }
 
-  /** Records a duty cycle. @throws ConductorServiceTimeoutError if the driver removed this client during a pause. */
-  onService(nowNs: number): void {
+  /** Records a duty cycle. @throws ConductorServiceTimeoutError if the driver may have removed this paused client. */
+  onService(nowNs: number, hasPendingCommands: boolean): void {
     const intervalNs = nowNs - this.#lastServiceNs;
-    if (intervalNs > this.#livenessTimeoutNs && this.#isRemoved()) {
+    // Without a heartbeat counter a removal is invisible, and an unread response may name a resource that was freed.
+    const isUnverifiable = this.#heartbeat === undefined && hasPendingCommands;
+    if (intervalNs > this.#livenessTimeoutNs && (isUnverifiable || this.#isRemoved())) {
       throw new ConductorServiceTimeoutError(
         joinMessages([
           withFields`service interval exceeded: timeout=${formatDurationNs(this.#livenessTimeoutNs)}`,
