@@ -421,12 +421,12 @@ function upgradeOne(site: AdviceFixture, machine: MemberMachine): Promise<void> 
 /** A real log ends after 2^31 terms. */
 async function fillLog(site: AdviceFixture): Promise<void> {
   const { node } = site.leader;
-  const { offer } = ExclusivePublication.prototype;
-  const spy = jest.spyOn(ExclusivePublication.prototype, 'offer').mockImplementation(function (
+  const { tryClaim } = ExclusivePublication.prototype;
+  const spy = jest.spyOn(ExclusivePublication.prototype, 'tryClaim').mockImplementation(function (
     this: ExclusivePublication,
     ...args
   ) {
-    return this.streamId === LOG_STREAM_ID ? MAX_POSITION_EXCEEDED : offer.apply(this, args);
+    return this.streamId === LOG_STREAM_ID ? MAX_POSITION_EXCEEDED : tryClaim.apply(this, args);
   });
   site.cluster.requestSnapshot();
   await site.cluster
