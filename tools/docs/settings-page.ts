@@ -28,7 +28,7 @@ Each property is also an environment variable, in upper case and with underscore
 
 ## Basic settings`;
 
-const RULES = `## Precedence
+const RULES = `## Precedence of options, environment variables and configuration files
 
 In code, an option overrides the environment, and the environment overrides \`properties\`. For a command such as \`aeronmd\`, a properties file
 overrides \`-D\`, and \`-D\` overrides the environment. The names are Aeron's. \`@null\` or an empty value unsets a setting: then the
