@@ -204,9 +204,12 @@ describe.each(variants(DRIVERS, (_, index) => index === 0))(
       const subscription = await attack.peer.client.subscription(STREAM, {
         channel: `aeron:udp?endpoint=127.0.0.1:${port}`,
       });
-      await attack.attacker.send(setupFrame(KEY, TERM_ID), port);
+      // A sender repeats its SETUP. The first may arrive before the receiver's thread knows the subscription.
+      await until(async () => {
+        await attack.attacker.send(setupFrame(KEY, TERM_ID), port);
+        return attack.attacker.receivedOf(Type.SM).length > 0;
+      }, 'the first status message');
       await attack.peer.client.call('untilImages', { handle: subscription, count: 1 });
-      await until(() => attack.attacker.receivedOf(Type.SM).length > 0, 'the first status message');
       const half = TERM_LENGTH / 2;
       const cases: readonly [Buffer, 'INVALID_PACKETS' | 'FLOW_CONTROL_OVER_RUNS'][] = [
         [dataFrame(KEY, TERM_ID, half + 32, 32), 'FLOW_CONTROL_OVER_RUNS'],
