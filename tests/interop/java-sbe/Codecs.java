@@ -61,12 +61,13 @@ record Codecs(Ir ir, Random random)
             }
             else
             {
-                writeField(member, encoder, false);
+                writeField(member, encoder, false, version);
             }
         }
     }
 
-    private void writeField(final List<Token> field, final Object encoder, final boolean isLeftOut) throws Exception
+    private void writeField(final List<Token> field, final Object encoder, final boolean isLeftOut, final int version)
+        throws Exception
     {
         final List<Token> type = typeOf(field);
         final Token token = type.get(0);
@@ -78,13 +79,16 @@ record Codecs(Ir ir, Random random)
             {
                 for (final List<Token> member : children(type))
                 {
-                    writeField(member, call(encoder, name), isNull);
+                    writeField(member, call(encoder, name), isNull, version);
                 }
             }
             case BEGIN_ENUM ->
             {
                 final Object[] values = load(type, "").getEnumConstants();
-                call(encoder, name, values[isNull ? values.length - 1 : random.nextInt(values.length - 1)]);
+                // An older sender does not know the values of later versions.
+                final int[] known = java.util.stream.IntStream.range(0, values.length - 1)
+                    .filter((i) -> type.get(i + 1).version() <= version).toArray();
+                call(encoder, name, values[isNull ? values.length - 1 : known[random.nextInt(known.length)]]);
             }
             case BEGIN_SET ->
             {
