@@ -95,9 +95,13 @@ export const DEFAULT_PORTS = [
   { start: /--no-install aeron-topics serve\b/, option: /--self/, port: 9000 },
 ] as const;
 
-/** Only the pages about the archive need its UDP port. The others reach their archive through its media driver. */
+/**
+ * Only the pages about the archive need a standalone archive's UDP port. The others reach it through its media driver.
+ * A page without such an archive gets no variable, because that would also close the backup port of its members.
+ */
 function archiveVariables(page: string): NodeJS.ProcessEnv {
-  return topicOf(page) === 'archive' ? {} : { AERON_ARCHIVE_CONTROL_CHANNEL_ENABLED: 'false' };
+  const hasArchive = blocksOf(page).some(({ text }) => DEFAULT_PORTS[0].start.test(text));
+  return topicOf(page) !== 'archive' && hasArchive ? { AERON_ARCHIVE_CONTROL_CHANNEL_ENABLED: 'false' } : {};
 }
 
 /** The ports that the running blocks of all pages name, or use by default. */
