@@ -20,7 +20,7 @@ import { type Bearer, familyOf, Tokens, type VerifiedToken } from './tokens.ts';
 import { headBytesOf, Unauthenticated } from './unauthenticated.ts';
 
 const WARNING_INTERVAL_MS = 60_000;
-/** Header bytes that are exempt from the caller's memory quota. The connection limit already bounds their total. */
+/** The bytes of HTTP headers per request that are not charged to the caller. The connection limit bounds them. */
 const FREE_HEAD_BYTES = 4096;
 const PROXY_HEADERS = ['forwarded', 'x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto', 'x-real-ip'];
 
@@ -98,14 +98,16 @@ export class AccessControl {
       origin === undefined
         ? needsTokens || site === undefined || site === 'none' || site === 'same-origin'
         : origins.includes(origin) || origins.includes('*') || origin.replace(/^https?:\/\//, '') === host;
-    return isAllowed
-      ? undefined
-      : forbidden(`origin not allowed: origin=${origin}. Add it to origins (--gateway-origins)`);
+    const problem =
+      origin === undefined
+        ? `cross-site request without an Origin header: site=${site}. Use fetch or a WebSocket`
+        : `origin not allowed: origin=${origin}. Add it to origins (--gateway-origins)`;
+    return isAllowed ? undefined : forbidden(problem);
   }
 
   /**
-   * Returns the client's network. Behind a known proxy, it uses the last address in `X-Forwarded-For`, which the proxy
-   * has added. The network is only used for fair scheduling, and never for permissions.
+   * Returns the client's network. Behind a configured proxy, it is derived from the last address in `X-Forwarded-For`,
+   * which that proxy added. The network is used only for fair scheduling, and never for permissions.
    */
   networkOf({ headers, socket }: IncomingMessage, socketState: SocketState): string {
     const addresses = String(headers['x-forwarded-for'] ?? '');
@@ -113,7 +115,7 @@ export class AccessControl {
     return isIP(client) !== 0 && this.#isProxy(socket.remoteAddress) ? networkOf(client) : socketState.network;
   }
 
-  /** Whether a request has proxy headers. Any client can send them, so this must not grant any permission. */
+  /** Whether a request has proxy headers. Any client can forge them, so never base a permission on the result. */
   isProxied({ headers }: IncomingMessage): boolean {
     return PROXY_HEADERS.some((name) => name in headers);
   }
@@ -123,13 +125,13 @@ export class AccessControl {
   }
 }
 
-/** A WebSocket or an HTTP request. Tracks the gateway resources that it holds, and releases them on close. */
+/** One client's WebSocket or HTTP request. Tracks the gateway resources that it uses, and releases them on close. */
 export abstract class ClientAccess implements Bearer, QuotaHolder {
   readonly address: string;
   readonly network: string;
   readonly headBytes: number;
   hasEnded = false;
-  /** Undefined until a token was accepted. */
+  /** The client's identity. Undefined until its token has been accepted. */
   caller: string | undefined;
   protected readonly accessControl: AccessControl;
   readonly #socketState: SocketState;
@@ -182,12 +184,12 @@ export abstract class ClientAccess implements Bearer, QuotaHolder {
 
   evict(reason: CallError): void {
     this.end(reason);
-    // Close the socket, because only that frees its buffered data. The reason is sent first, but a client that reads
-    // nothing never gets it.
+    // Destroy the socket, because only that frees its buffered data. The reason was sent first, but a client that does
+    // not read never receives it.
     setImmediate(() => this.#socketState.socket.destroy());
   }
 
-  /** Releases all resources that this access holds. Idempotent. */
+  /** Releases all resources of this WebSocket or request. Idempotent. */
   onClose(): void {
     this.hasEnded = true;
     this.accessControl.tokens.release(this);
