@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The entry point for the other packages of this project. It exports the components that are polled and never wait. Its
- * API may change in any release.
+ * The entry point for the other packages of this project. It exports the non-blocking components, which the caller
+ * polls. Its API may change in any release.
  */
 export { createChecksum, updateCrc32 } from './checksum/checksum.ts';
 export { checkArchiveClientOptions } from './client/control/archive-client-options.ts';

@@ -42,7 +42,7 @@ void runProgram({
   logsEvents: () => true,
   onlyLogs: true,
   run: async (context) => {
-    preferArenas(); // avoids a GC pause for each large log buffer
+    preferArenas(); // avoids a GC pause whenever a large log buffer is allocated
     const server = await launch(context);
     if (server === undefined) {
       return undefined;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Module of the worker threads that run recorder and replayer in DEDICATED mode. */
+/** The entry point of the worker threads that run the recorder and the replayer in DEDICATED threading mode. */
 import { nodePlatform, nodeThreadContext, serveAgentThread } from '@aeron/core/internal';
 import { type AgentThreadData, startThreadAgent } from '../server/agent-thread.ts';
 

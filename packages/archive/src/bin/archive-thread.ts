@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Module of the worker thread that runs an archive. The thread runs all agents in SHARED mode, and otherwise only the
- * conductor.
+ * The entry point of the worker thread that runs an archive. In SHARED threading mode, the thread runs all agents. In
+ * other modes, it runs only the conductor.
  */
 import { ComponentLogger, nodePlatform, nodeThreadContext, serveServerThread } from '@aeron/core/internal';
 import { loadChecksums } from '../config/checksums.ts';

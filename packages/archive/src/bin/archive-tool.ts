@@ -99,7 +99,7 @@ void runProgram(
           maxCount: options.maxCount,
         }),
       ).finally(() => terminal?.close()); // an open terminal would keep the process alive
-      // Fails if a confirmation was declined, so that a script without input does not report success.
+      // Fail if a confirmation was declined. Otherwise a script with empty stdin would change nothing but exit with 0.
       if (isDeclined) {
         throw new AeronError('ARCHIVE', 'change cancelled because it was not confirmed. Type yes, or pass --yes');
       }

@@ -22,7 +22,7 @@ type ChecksumName = 'CRC-32' | 'CRC-32C';
 
 type NativeCrc = (bytes: Uint8Array, start?: number) => number;
 
-/** Below this length in bytes, a table or Node's zlib is at least as fast as the native module. */
+/** Below this length in bytes, a lookup table or Node's zlib is at least as fast as the native module. */
 const NATIVE_MIN_LENGTH = 384;
 
 const POLYNOMIALS: Readonly<Record<ChecksumName, number>> = { 'CRC-32': 0xedb88320, 'CRC-32C': 0x82f63b78 };
@@ -40,7 +40,7 @@ export function createChecksum(name: ChecksumName): Checksum {
   };
 }
 
-/** The checksum of the formats specific to this implementation. */
+/** CRC-32C, the checksum of the file formats that this implementation adds to those of Java Aeron. */
 export const crc32c: Checksum = createChecksum('CRC-32C');
 
 export const crc32: Checksum = createChecksum('CRC-32');
@@ -55,7 +55,10 @@ const BUILT_IN: ReadonlyMap<string, Checksum> = new Map([
   ['org.agrona.checksum.crc32c', crc32c],
 ]);
 
-/** Whether the checksum is built in. Only those may be used in protected recordings, because tools must verify them. */
+/**
+ * Whether the checksum is built in. Protected recordings allow only built-in checksums, because the tools must be able
+ * to verify them.
+ */
 export function isBuiltIn(checksum: Checksum | undefined): boolean {
   return checksum === crc32 || checksum === crc32c;
 }
@@ -79,14 +82,15 @@ export async function loadChecksum(property: string, source: string | Checksum):
   if (typeof compute !== 'function' || !Number.isInteger(compute(sample, 0, sample.capacity))) {
     throw new ConfigurationError(`a checksum must be a function that returns an integer: ${property}=${source}`);
   }
-  return (buffer, offset, length) => compute(buffer, offset, length) | 0; // Files hold the signed value.
+  // Convert to a signed 32-bit integer, as stored in files.
+  return (buffer, offset, length) => compute(buffer, offset, length) | 0;
 }
 
 let nativeCrc32: NativeCrc | undefined;
 
-/** Continues an unsigned CRC-32 with these bytes, or with this string in UTF-8. */
+/** Updates a running, unsigned CRC-32 with more data. A string is encoded as UTF-8. */
 export function updateCrc32(checksum: number, data: Uint8Array | string): number {
-  // For a string the native module is no faster, because the conversion takes most of the time.
+  // For a string the native module is no faster than zlib, because encoding the string takes most of the time.
   if (typeof data === 'string' || data.length < NATIVE_MIN_LENGTH) {
     return data.length === 0 ? checksum : zlibCrc32(data, checksum); // for an empty array zlib may return 0
   }
@@ -101,7 +105,7 @@ function nativeChecksum(name: ChecksumName, table: Int32Array): Checksum {
     : (buffer, offset, length) => native(buffer.bytes.subarray(offset, offset + length)) | 0;
 }
 
-/** @returns undefined if there is no build for this machine. */
+/** @returns undefined if the native CRC module has no build for this machine. */
 function loadNative(name: ChecksumName): NativeCrc | undefined {
   const { module } = loadOptionalModule('@node-rs/crc32', import.meta.url);
   return (module as Partial<Record<string, NativeCrc>> | undefined)?.[NATIVE_NAMES[name]];

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The frame checksums of protected recordings (docs/internals/archive.md#protected-recordings). A frame checksum covers
- * header, payload and epoch. It is stored in the field of the session id, which is free because every replay overwrites
- * it.
+ * the header, the payload and the epoch. It is stored in the session id field, which is unused on disk because every
+ * replay overwrites it.
  *
- * Each start or extension of a recording has a new epoch. A frame that a truncation has removed may reappear with an
- * old copy of its file. Its old epoch then distinguishes it from the frame that was later recorded at the same
- * position.
+ * Each start or extension of a recording has a new epoch. A truncated frame may reappear if an old copy of its file is
+ * restored. Its old epoch then distinguishes it from the frame that was later recorded at the same position.
  *
  * Java Aeron has a different checksum, which covers only the payload: see payload-checksums.ts.
  */
@@ -24,7 +23,7 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import { crc32c } from './checksum.ts';
 
 const ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;
-/** The factors are odd, so that every change of one word changes the checksum. */
+/** The multipliers are odd, so that any change to a single multiplied 32-bit value changes the checksum. */
 const LENGTH_FACTOR = 0x85ebca6b;
 const TYPE_FACTOR = 0xc2b2ae35;
 const EPOCH_FACTOR = 0x9e3779b1;
@@ -33,7 +32,7 @@ const EPOCH_INVERSE = 0x0e8b2f51;
 
 /**
  * Computes the checksum of each frame in a block, and stores it in the frame. The block begins at offset 0, and holds
- * either whole frames or just the header of a padding frame.
+ * either complete frames or just the header of a padding frame.
  */
 export function putFrameChecksums(block: AtomicBuffer, length: number, epoch: number): void {
   const salt = Math.imul(epoch, EPOCH_FACTOR);
@@ -64,12 +63,12 @@ function frameDigest(buffer: AtomicBuffer, offset: number, frameLength: number):
 // Maps the frames of a recording to the epochs in which they were recorded. Pure functions.
 
 /**
- * A range of a recording that ends at the next span, with the epochs that its frames may have. Frames before the first
- * span have no checksum.
+ * A range of a recording, and the epochs that its frames may have. The range ends where the next span begins. Frames
+ * before the first span have no checksum.
  */
 export interface EpochSpan {
   readonly position: number;
-  /** `NO_EPOCH` if another implementation wrote frames of this span. */
+  /** `NO_EPOCH` if another Aeron implementation, which has no epochs, wrote some frames of this span. */
   readonly minEpoch: number;
   readonly maxEpoch: number;
 }
@@ -86,7 +85,9 @@ export function spanAt(spans: readonly EpochSpan[], position: number): EpochSpan
   return spans.findLast((span) => span.position <= position) ?? spanOf(0, NO_EPOCH);
 }
 
-/** Joins two lists of spans. The result follows `before` up to `position`, and `after` from there on. */
+/**
+ * Joins two lists of spans. The result has the spans of `before` up to `position`, and those of `after` from there on.
+ */
 export function mergeSpans(before: readonly EpochSpan[], position: number, after: readonly EpochSpan[]): EpochSpan[] {
   const spans = [
     ...before.filter((span) => span.position < position),

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Verifies frames that were read from a recording: each header against its position, and each checksum. */
+/**
+ * Verifies frames that were read from a recording. Checks that each header matches the frame's position, and that each
+ * checksum is valid.
+ */
 import {
   alignFrame,
   computeTermIdFromPosition,
@@ -40,7 +43,7 @@ export class FrameVerifier {
     this.spans = spans;
   }
 
-  /** Checks a frame header against its position. @returns the problem, or undefined if it is valid. */
+  /** Checks that a frame header matches the frame's position. @returns the problem, or undefined if there is none. */
   headerProblem(buffer: AtomicBuffer, offset: number, frameLength: number, position: number): string | undefined {
     const { termBufferLength, initialTermId, streamId } = this.#info;
     const termOffset = computeTermOffsetFromPosition(position, termBufferLength);
@@ -106,8 +109,8 @@ export class FrameVerifier {
 }
 
 /**
- * Whether a frame has a valid payload checksum. `aeron.archive.record.checksum` and the tools write that kind instead
- * of a frame checksum.
+ * Whether a frame has a valid payload checksum. The setting `aeron.archive.record.checksum` and the archive tools write
+ * payload checksums instead of frame checksums.
  */
 function hasPayloadChecksum(buffer: AtomicBuffer, offset: number, frameLength: number): boolean {
   const length = alignFrame(frameLength);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Java Aeron's checksum (`aeron.archive.record.checksum`). It covers the payload of a data frame up to the aligned
- * end of the frame, and is stored in place of the session id, which a replay replaces anyway. Padding has none.
- * Protected recordings use the same field for a stronger checksum: see frame-checksums.ts.
+ * Java Aeron's checksum (`aeron.archive.record.checksum`). It covers the payload of a data frame up to the aligned end
+ * of the frame, and is stored in the session id field, which a replay overwrites anyway. Padding frames have no
+ * checksum. Protected recordings use the same field for a stronger checksum: see frame-checksums.ts.
  *
  * @source aeron-archive/RecordingWriter, aeron-archive/ReplaySession
  */
@@ -15,7 +15,10 @@ import {
 import type { AtomicBuffer } from '@aeron/core/internal';
 import type { Checksum } from './checksum.ts';
 
-/** Computes and stores the payload checksum of each frame in a block. The block holds whole frames from offset 0. */
+/**
+ * Computes and stores the payload checksum of each frame in a block. The block holds complete frames, starting at
+ * offset 0.
+ */
 export function storePayloadChecksums(checksum: Checksum, block: AtomicBuffer, length: number): void {
   for (let offset = 0; offset < length; ) {
     const alignedLength = alignFrame(block.getInt32(offset));
@@ -54,7 +57,7 @@ export function findCorruptFrame(
   return -1;
 }
 
-/** Whether the data frame at `offset` has the checksum that is stored in it. */
+/** Whether the checksum stored in the data frame at `offset` matches the frame's payload. */
 export function hasValidChecksum(
   checksum: Checksum,
   buffer: AtomicBuffer,

@@ -53,7 +53,7 @@ import {
 import { openReplay, type ReplayTarget, startResponseReplay } from './replay/open-replay.ts';
 import type { Replay } from './replay/replay.ts';
 
-/** Where the publisher of a recorded stream is. */
+/** Whether the publisher of a recorded stream uses the archive's media driver or another one. */
 export const SourceLocation = {
   /** The publisher uses the archive's media driver. */
   LOCAL: 'LOCAL',
@@ -64,7 +64,9 @@ export const SourceLocation = {
 /** The events of an {@link AeronArchive}, with the arguments of their listeners. */
 export interface AeronArchiveEvents {
   recordingSignal: [signal: RecordingSignalEvent];
-  /** The archive's disk is almost full, a recording stopped for lack of space, or there is space again. */
+  /**
+   * The archive's disk is almost full, a recording stopped because the disk is full, or disk space is available again.
+   */
   storageSpace: [space: StorageSpace];
   /**
    * An operation failed after the archive had accepted its request, such as a replay that finds corrupt data. Without a
@@ -83,9 +85,9 @@ export interface AeronArchiveEvents {
 export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   /** The stop time of a recording that is still active. */
   static readonly NULL_TIMESTAMP = NULL_VALUE;
-  /** A position that is not set. A replay from this position starts at the start of the recording. */
+  /** Means that no position is specified. A replay then begins at the start of the recording. */
   static readonly NULL_POSITION = NULL_VALUE;
-  /** A length that is not set. A replay of this length continues while the recording grows. */
+  /** Means that no length is specified. A replay then continues while the recording grows. */
   static readonly NULL_LENGTH = NULL_VALUE;
   /** The length of a replay that continues while the recording grows. */
   static readonly REPLAY_ALL_AND_FOLLOW = REPLAY_ALL_AND_FOLLOW;
@@ -135,7 +137,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     }
   }
 
-  /** The position at which the segment file with `position` begins. `purgeSegments` takes such a position. */
+  /** Returns the start position of the segment file that contains `position`. You can pass it to `purgeSegments`. */
   static segmentFileBasePosition(
     startPosition: number,
     position: number,
@@ -149,12 +151,15 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     return segmentBasePosition({ startPosition, termBufferLength, segmentFileLength }, position);
   }
 
-  /** CONNECTED; DISCONNECTED when the connection is lost; CLOSED after `close`, or a request while disconnected. */
+  /**
+   * CONNECTED, or DISCONNECTED after the connection is lost. CLOSED after `close`, or after a request was made while
+   * disconnected.
+   */
   get state(): ArchiveSession['state'] {
     return this.#session.state;
   }
 
-  /** The session, for `ReplayMerge` and for duty cycles that poll it themselves. */
+  /** The control session, for `ReplayMerge` and for applications that poll it in their own duty cycle. */
   get session(): ArchiveSession {
     return this.#session;
   }
@@ -169,7 +174,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     return this.#session.aeron;
   }
 
-  /** Identifies the archive among all archives. It is -1 if the archive is too old to report its id. */
+  /** The unique id of the archive, or -1 if the archive's version is too old to report an id. */
   get archiveId(): bigint {
     return this.#session.archiveId;
   }
@@ -195,8 +200,8 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
    *
    * @param sourceLocation LOCAL if the publisher uses the archive's media driver, else REMOTE.
    * @returns the id of the archive's subscription, for `stopRecording`. The recording itself starts when there is a
-   * publisher.
-   * @throws ArchiveError ACTIVE_SUBSCRIPTION, MAX_RECORDINGS, STORAGE_SPACE; otherwise as `request`.
+   *   publisher.
+   * @throws ArchiveError ACTIVE_SUBSCRIPTION, MAX_RECORDINGS, STORAGE_SPACE, and the errors of `request`.
    */
   async startRecording(
     channel: string,
@@ -210,11 +215,11 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   }
 
   /**
-   * Like `startRecording`, but appends to a recording that has stopped. The publication must continue the recording:
-   * same stream id, term length, MTU and initial term id, and the stop position of the recording as initial position.
-   * Otherwise `requestError` is emitted.
+   * Like `startRecording`, but appends to a recording that has stopped. The publication must have the recording's
+   * stream id, term length, MTU and initial term id, and must start at the recording's stop position. Otherwise
+   * `requestError` is emitted.
    *
-   * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING; otherwise as `startRecording`.
+   * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, and the errors of `startRecording`.
    */
   async extendRecording(
     recordingId: number,
@@ -251,7 +256,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   }
 
   /**
-   * Adds a publication with its own session and makes the archive record it.
+   * Adds an exclusive publication and makes the archive record it.
    *
    * @throws the errors of `startRecording` and `Aeron.addPublication`.
    */
@@ -268,7 +273,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
    * Makes the archive replay a recording to a channel and stream.
    *
    * @returns the replay session id, for `stopReplay`. Its low 32 bits are the session id of the images.
-   * @throws ArchiveError UNKNOWN_RECORDING, MAX_REPLAYS; otherwise as `request`.
+   * @throws ArchiveError UNKNOWN_RECORDING, MAX_REPLAYS, and the errors of `request`.
    */
   startReplay(
     recordingId: number,
@@ -296,7 +301,8 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   }
 
   /**
-   * Like `startReplay`, but the replay never goes beyond the position in a counter of the archive's media driver.
+   * Like `startReplay`, but the replay never passes the position in the counter `limitCounterId`. That counter must
+   * belong to the archive's media driver.
    *
    * @throws the errors of `startReplay`.
    */
@@ -396,7 +402,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   }
 }
 
-/** Java has two overloads of each method that replays. These are their arguments after the recording id. */
+/** As in Java Aeron, each replay method has two overloads. These types are their arguments after the recording id. */
 type ReplayByParams = [
   channel: string,
   streamId: number,
@@ -405,7 +411,9 @@ type ReplayByParams = [
 ];
 type ReplayByRange = [position: number, length: number, channel: string, streamId: number];
 
-/** Normalises and validates the arguments early, because a replay may add a subscription before its request. */
+/**
+ * Normalises and validates the arguments up front, because `replay` adds a subscription before it sends its request.
+ */
 function replayArgsFromParams(recordingId: number, args: ReplayByParams | ReplayByRange): ReplayByParams {
   const result = typeof args[0] === 'string' ? (args as ReplayByParams) : replayArgsFromRange(args as ReplayByRange);
   const [replayChannel, replayStreamId, params] = result;
@@ -421,7 +429,7 @@ function replayArgsFromRange([position, length, channel, streamId]: ReplayByRang
   return [channel, streamId, { position, length }];
 }
 
-/** Rejects undefined too, because these parameters are required in the range overloads. */
+/** Also rejects undefined, because the overloads that take a position and a length require both. */
 function checkRange(position: number, length: number): void {
   checkArgument('position', position, REPLAY_PARAMS.position);
   checkArgument('length', length, REPLAY_PARAMS.length);

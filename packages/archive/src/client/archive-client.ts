@@ -90,7 +90,7 @@ const QUERIES: readonly ArchiveRequestName[] = [
 
 /** The events of an {@link ArchiveClient}, with the arguments of their listeners. */
 export interface ArchiveClientEvents {
-  /** A control session is open, initially and each time after `disconnected`. */
+  /** A control session was opened. Emitted for the first connection and for every reconnection. */
   connected: [session: ArchiveSession];
   /**
    * The connection to the archive or the media driver was lost. The client tries to reconnect. If this event has no
@@ -103,7 +103,9 @@ export interface ArchiveClientEvents {
    */
   connectError: [error: Error];
   recordingSignal: [signal: RecordingSignalEvent];
-  /** The archive's disk is almost full, a recording stopped for lack of space, or there is space again. */
+  /**
+   * The archive's disk is almost full, a recording stopped because the disk is full, or disk space is available again.
+   */
   storageSpace: [space: StorageSpace];
   /**
    * An operation failed after the archive had accepted its request, such as a replay that finds corrupt data. Without a
@@ -136,8 +138,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       onConnected: (session) => this.#onConnected(session),
       onConnectError: (error) => {
         this.#connectError = error;
-        // Skips the error handler on the first attempt, because `connect` rejects with the error. Timeouts are skipped
-        // too, because they add no information.
+        // Don't report a failed first connection to the error handler, because `connect` rejects with the error. Don't
+        // report timeouts either: they only mean that the archive or the driver is still unreachable.
         const isStillUnreachable = isAeronError(error, 'TIMEOUT') || isAeronError(error, 'DRIVER_TIMEOUT');
         if (!this.emit('connectError', error) && this.#hasConnected && !isStillUnreachable) {
           config.errorHandler(error);
@@ -178,7 +180,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     return this.#link.aeron;
   }
 
-  /** Identifies the archive among all archives. It is -1 if the archive is too old to report its id. */
+  /** The unique id of the archive, or -1 if the archive's version is too old to report an id. */
   get archiveId(): bigint {
     return this.#archiveId;
   }
@@ -259,20 +261,23 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /**
    * Adds a publication that is recorded from its first message on. Closing the publication stops the recording. If the
    * recording stops first, or the connection to the archive is lost, the publication closes itself. `offerAsync` then
-   * fails with NOT_RECORDED, and the error handler gets that error if accepted messages may be missing.
+   * fails with NOT_RECORDED, and the error handler gets that error if successfully offered messages may be missing from
+   * the recording.
    *
    * @param channel the channel to publish to. If the archive uses another media driver, this is a UDP channel with an
-   * endpoint on the archive's machine.
+   *   endpoint on the archive's machine.
    * @param options with `extendLatest`, the publication continues the stream's newest recording, if there is one.
    * @throws ArchiveError MAX_RECORDINGS or STORAGE_SPACE, or ACTIVE_RECORDING if a recording to extend does not stop in
-   * time; otherwise as `request` and `Aeron.addPublication`.
+   *   time; otherwise as `request` and `Aeron.addPublication`.
    */
   addRecordedPublication(
     channel: string,
     streamId: number,
     options?: RecordedPublicationOptions & { readonly autoRecover?: false },
   ): Promise<RecordedPublication>;
-  /** Adds a recorded publication that continues its recording after a restart of the archive, and loses nothing. */
+  /**
+   * Adds a recorded publication that continues its recording after a restart of the archive, without losing messages.
+   */
   addRecordedPublication(
     channel: string,
     streamId: number,
@@ -305,7 +310,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     recordingId: number,
     options?: ExtendOptions & { readonly autoRecover?: false },
   ): Promise<RecordedPublication>;
-  /** Extends a recording with a publication that continues it after a restart of the archive, and loses nothing. */
+  /** Extends a recording with a publication that continues after a restart of the archive, without losing messages. */
   extendRecording(
     recordingId: number,
     options: ExtendOptions & AutoRecoverOptions,
@@ -346,9 +351,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /**
    * The recordings of the archive, oldest first.
    *
-   *     for await (const { recordingId, streamId } of archive.recordings({ channel: 'orders' })) …
+   * for await (const { recordingId, streamId } of archive.recordings({ channel: 'orders' })) …
    *
-   * @throws as `request`.
+   * @throws the errors of `request`.
    */
   recordings(filter: RecordingFilter = {}): AsyncGenerator<RecordingDescriptor, undefined> {
     checkOptions('filter', filter, RECORDING_FILTER);
@@ -371,9 +376,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
 
   /**
    * Reads the messages of a recording, and continues when the recording is extended. The consumer's position is stored
-   * under its name, and only one loop at a time can use that name.
+   * under `options.name`. Only one consumer with that name can be active at a time.
    *
-   *     for await (const message of archive.consume(recordingId, { name: 'billing' })) …
+   * for await (const message of archive.consume(recordingId, { name: 'billing' })) …
    */
   consume(recordingId: number, options: ConsumeOptions): Consumer {
     return new Consumer(this, recordingId, options, this.#saves);
@@ -413,7 +418,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /** @internal Called by the event loop. */
   poll(): number {
     const workCount = this.#link.poll() + this.#positionWaits.poll();
-    this.#runner.checkConditions(); // also needed when the runner is not the caller
+    this.#runner.checkConditions(); // needed here too, because the runner is not the only caller of `poll`
     return workCount;
   }
 
@@ -482,7 +487,10 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     }
   }
 
-  /** Waits until the recording's position counter reaches `end`, or until its stop signal settles the outcome. */
+  /**
+   * Waits until the recording's position counter reaches `end`, or until `isSettled` reports that the recording's stop
+   * signal has arrived.
+   */
   async #awaitCounter(recordingId: number, end: number, isSettled: () => boolean): Promise<boolean> {
     const { aeron } = this.#link;
     const counterId = aeron.isClosed
@@ -545,7 +553,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   #reportDisconnected({ lastContactNs }: ArchiveSession): void {
     // An application-supplied Aeron client is not replaced, and has already reported why it closed.
     if (this.config.aeron?.isClosed !== true) {
-      this.#lostAtNs = lastContactNs; // detection lags by seconds
+      this.#lostAtNs = lastContactNs; // not the current time, because a lost connection is detected seconds later
       const text = 'lost the connection to the archive. The client reconnects and retries its pending queries';
       const details = withFields`controlRequestChannel=${this.config.settings.controlRequestChannel}`;
       this.config.errorHandler(
@@ -554,7 +562,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     }
   }
 
-  /** Waits for a control session, and rejects as soon as `failure` returns an error. */
+  /** Waits for a control session. Rejects as soon as the `failure` callback returns an error. */
   #awaitSession(
     deadlineNs: number,
     signal: AbortSignal | undefined,
@@ -564,7 +572,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       if (this.#isClosed) {
         throw new AeronError('CLOSED', 'the archive client is closed');
       }
-      // A call with a timeout ignores `reconnectTimeoutNs`, and waits its full time for the archive to come back.
+      // A call with a timeout ignores `reconnectTimeoutNs`, and waits for a reconnection until its own timeout expires.
       const mayFail = deadlineNs === Number.POSITIVE_INFINITY || this.config.aeron?.isClosed;
       const error = failure() ?? (mayFail ? this.failure : undefined);
       if (error !== undefined) {

@@ -5,8 +5,8 @@ import { ARCHIVE_COUNTERS, type ArchiveCounterName, LatencyHistogram, RECORDING_
 import { AtomicBuffer, MAX_COUNTER_KEY_LENGTH, MAX_COUNTER_LABEL_LENGTH } from '@aeron/core';
 import { AtomicCounter, type CountersReader, readCounters } from '@aeron/core/internal';
 
-// Labels and keys of the counters of an archive. Every label ends with the id of the archive, and every key has it,
-// since several archives may use one media driver.
+// Labels and keys of the counters of an archive. Every label ends with the id of the archive, and every key contains
+// that id, because several archives may use one media driver.
 //
 // @source aeron-archive/ArchiveCounters, aeron-archive/RecordingPos, aeron-archive/ControlSessionCounter
 
@@ -40,7 +40,7 @@ export interface RecordingCounterInfo {
   readonly sourceIdentity: string;
 }
 
-/** The counter with the recorded position. */
+/** Builds the type id, label and key of a recording's position counter. */
 export function recordingCounter(info: RecordingCounterInfo, archiveId: bigint): ArchiveCounterDetails {
   const { recordingId, sessionId, streamId, strippedChannel } = info;
   const sourceIdentity = info.sourceIdentity.slice(0, MAX_SOURCE_IDENTITY_LENGTH);
@@ -56,7 +56,9 @@ export function recordingCounter(info: RecordingCounterInfo, archiveId: bigint):
   return { typeId, label: labelWithArchiveId(text, archiveId), key: key.bytes };
 }
 
-/** The counter that shows a connected client. @param clientInfo the client's name and address. */
+/**
+ * Builds the type id, label and key of a control session's counter. @param clientInfo the client's name and address.
+ */
 export function controlSessionCounter(
   controlSessionId: number,
   clientInfo: string,
@@ -87,18 +89,21 @@ function labelWithArchiveId(text: string, archiveId: bigint): string {
   return text.slice(0, MAX_COUNTER_LABEL_LENGTH - suffix.length) + suffix;
 }
 
-// Counters for the bytes and the time of the recorder's writes or the replayer's reads.
+// Counters for the size and the duration of the recorder's writes or the replayer's reads.
 
 /** The ids of the file I/O counters. They are plain data, so that they can be sent to another thread. */
 export interface FileIoCounterIds {
   readonly maxTime: number;
   readonly totalBytes: number;
   readonly totalTime: number;
-  /** The counters of a histogram. Only the recorder has them. */
+  /** The counter ids of the sync latency histogram. Only the recorder has them. */
   readonly syncLatency?: readonly number[];
 }
 
-/** Sums up file I/O in fields, and writes the counters only in `publish`. That saves three atomic stores per call. */
+/**
+ * Accumulates file I/O statistics, and writes them to the counters only in `publish`. That saves three atomic stores
+ * per read or write.
+ */
 export class FileIoCounters {
   readonly syncLatency: LatencyHistogram | undefined;
   readonly #counters: Readonly<Record<'maxTime' | 'totalBytes' | 'totalTime', AtomicCounter>>;

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The reasons why an archive rejects or fails a request. The server throws these errors, and its clients get them back.
+ * The reasons why an archive rejects or fails a request. The archive throws these errors, and sends them to its
+ * clients.
  */
 import { AeronError, type AeronErrorOptions, type MessageText, widenStrings } from '@aeron/core/internal';
 
 interface ArchiveErrorRow {
-  /** The number in the responses of the archive. */
+  /** The numeric error code that the archive sends in its response. */
   readonly value: number;
   /** The situation in which the archive sends this code. */
   readonly doc: string;
-  /** Advice for the user. The client adds it to the message of the archive. */
+  /** Advice for the user. The client appends it to the error message that the archive sent. */
   readonly advice?: string;
 }
 
@@ -61,7 +62,7 @@ export const ARCHIVE_ERROR_CODES = /* @__PURE__ */ widenStrings({
   },
   INVALID_EXTENSION: {
     value: 9,
-    doc: 'The publication does not match the recording that it should extend.',
+    doc: 'The publication cannot extend the recording, because their stream parameters or positions differ.',
     advice: 'Use extendRecording, which adds a matching publication.',
   },
   AUTHENTICATION_REJECTED: {
@@ -97,18 +98,18 @@ export const ARCHIVE_ERROR_CODES = /* @__PURE__ */ widenStrings({
   INVALID_POSITION: {
     value: 16,
     doc: 'The position is outside of the recording, or not the start of a frame.',
-    advice: "Use a message's end position between getStartPosition and getMaxRecordedPosition.",
+    advice: 'Use the end position of a message. It must be between getStartPosition and getMaxRecordedPosition.',
   },
 } as const satisfies Readonly<Record<string, ArchiveErrorRow>>);
 
-/** Name of a reason. */
+/** The name of an archive error code, such as `UNKNOWN_RECORDING`. */
 export type ArchiveErrorCode = keyof typeof ARCHIVE_ERROR_CODES;
 
 const NAMES: ReadonlyMap<number, ArchiveErrorCode> = new Map(
   Object.entries(ARCHIVE_ERROR_CODES).map(([name, { value }]) => [value, name as ArchiveErrorCode]),
 );
 
-/** @returns GENERIC for a number that this version does not know. */
+/** Returns the name of a numeric error code, or GENERIC if this version does not know the code. */
 export function archiveErrorCode(value: number): ArchiveErrorCode {
   return NAMES.get(value) ?? 'GENERIC';
 }
@@ -128,7 +129,7 @@ export class ArchiveError extends AeronError {
   override readonly name = 'ArchiveError';
   /** The reason, such as UNKNOWN_RECORDING. */
   readonly errorCode: ArchiveErrorCode;
-  /** The number that represents the reason in the protocol. */
+  /** The numeric value of `errorCode` in the control protocol. */
   readonly errorCodeValue: number;
   /** Correlation id of the failed request. -1 if unknown. */
   readonly correlationId: number | bigint;

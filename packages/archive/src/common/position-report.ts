@@ -3,13 +3,13 @@
 export interface PositionReport {
   /** The recorded or the durable position, whichever the client requested. */
   readonly position: number;
-  /** -1 while the recording is active. */
+  /** The recording's stop position, or -1 while the recording is active. */
   readonly stopPosition: number;
-  /** How often the recording has been truncated since the archive started. */
+  /** The number of times that the recording has been truncated since the archive started. */
   readonly truncationCount: number;
   /** The session id of the publication that was recorded last. */
   readonly sessionId: number;
 }
 
-/** The error message for a wait during which the recording was truncated. */
+/** The error message if a recording is truncated while a client waits for one of its positions. */
 export const TRUNCATED = 'the recording was truncated, so the position may hold other data than was published there';

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { RecordingCorruptionFlyweight } from '@aeron/codecs/internal-archive';
 
-/** Acknowledged data that is not intact any more. It is reported until it is truncated or purged. */
+/**
+ * Describes acknowledged data that has become corrupt. The archive reports it until that data is truncated or purged.
+ */
 export interface RecordingCorruption {
   /** The corrupt recording. */
   readonly recordingId: number;

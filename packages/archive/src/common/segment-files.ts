@@ -14,7 +14,7 @@
  * @source aeron-archive/Archive, aeron-client/AeronArchive
  */
 
-/** The values that determine the segments of a recording. A RecordingDescriptor has them. */
+/** The fields of a RecordingDescriptor that determine the segment boundaries of a recording. */
 export interface SegmentGeometry {
   readonly startPosition: number;
   /** The length in bytes. */
@@ -23,7 +23,7 @@ export interface SegmentGeometry {
   readonly segmentFileLength: number;
 }
 
-/** The values that determine the files of a recording. */
+/** The fields that determine the names and boundaries of a recording's segment files. */
 export interface RecordingGeometry extends SegmentGeometry {
   readonly recordingId: number;
 }
@@ -63,7 +63,7 @@ export function segmentBasePosition(geometry: SegmentGeometry, position: number)
   return termBase + Math.floor((position - termBase) / segmentFileLength) * segmentFileLength;
 }
 
-/** The segments of each recording in a directory: base positions, lowest first. */
+/** Maps each recording id to the sorted base positions of its segments, given the file names of a directory. */
 export function listSegments(names: readonly string[]): ReadonlyMap<number, readonly number[]> {
   const segments = new Map<number, number[]>();
   for (const name of names) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The state of an archive's disk, which it sends to all its clients. Java archives don't send it. */
+/** The disk space status that an archive sends to all its clients. Java archives don't send it. */
 export interface StorageSpace {
   /** Whether the disk is almost full. The archive then starts no recordings. */
   readonly isLow: boolean;
-  /** The free space when the disk entered this state. */
+  /** The free disk space at the time when this status last changed. */
   readonly usableBytes: number;
   /** The setting `aeron.archive.low.storage.space.threshold`. */
   readonly thresholdBytes: number;

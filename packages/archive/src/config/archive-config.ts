@@ -49,7 +49,7 @@ interface Derived {
   readonly aeronDirectoryName: string;
   readonly protectRecordings: boolean;
   readonly fileSyncLevel: number;
-  /** The sync level of protected recordings. */
+  /** The file sync level that applies to protected recordings. */
   readonly protectedSyncLevel: number;
   readonly catalogFileSyncLevel: number;
   readonly replicationChannel: string;
@@ -75,7 +75,7 @@ const ARCHIVE_RULES: readonly SettingsRule<Settings>[] = [
 /**
  * Resolves the settings of an archive.
  *
- * @throws ConfigurationError with everything that is wrong.
+ * @throws ConfigurationError that lists all invalid settings.
  */
 export function resolveArchiveConfig(
   sources: SettingsSources<typeof archiveSettings>,
@@ -84,7 +84,7 @@ export function resolveArchiveConfig(
   const settings = resolveSettings(archiveSettings, sources, ARCHIVE_RULES);
   const archiveDirectoryName = files.canonical(settings.archiveDirectoryName);
   const anyPort = withAnyPort(settings);
-  // On systems other than Linux, recovery needs checksums to distinguish an all-zero message from a lost page.
+  // Except on Linux, recovery needs checksums to tell an all-zero message from a page that never reached the disk.
   const needsChecksums =
     host.operatingSystem !== 'linux' && (settings.fileSyncLevel ?? 0) > 0 && settings.recordChecksum === undefined;
   const { protectRecordings = needsChecksums, fileSyncLevel = Number(protectRecordings) } = settings;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds the payload checksums that the settings name. Each thread loads modules for itself. */
+/**
+ * Loads the payload checksum functions that the settings name. Each thread loads custom checksum modules separately.
+ */
 import { type Checksum, loadChecksum } from '../checksum/checksum.ts';
 import type { ArchiveConfig } from './archive-config.ts';
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings rows: how clients reach the archive, and how it responds to them. */
+/** The settings for how clients connect to the archive, and how it responds to them. */
 import { ParameterProblem, URI_PARAMETERS } from '@aeron/codecs/internal';
 import { boolean, duration, integer, list, settingsTable, size, text } from '@aeron/core/internal';
 
-/** Makes a check that a setting is within the bounds of the corresponding channel parameter. */
+/** Returns a validator that checks a setting against the bounds of the corresponding channel URI parameter. */
 const asParameter =
   (key: 'mtu' | 'termLength') =>
   (length: number): string | undefined => {
@@ -65,14 +65,14 @@ export const controlSettings = settingsTable(
       property: 'aeron.archive.all.peers.max.sessions',
       default: 1024,
       min: 1,
-      doc: 'Total number of control sessions above which only local clients and cluster members with keys can connect.',
+      doc: 'Maximum total number of control sessions. Local clients, and cluster members with keys, can still connect above this limit.',
     }),
     connectTimeoutNs: duration({
       property: 'aeron.archive.connect.timeout',
       default: '5s',
       min: '1ms',
       doc:
-        'Timeout for reaching a client when connecting, sending a response, or starting a replay. ' +
+        'How long the archive waits for a client to be reachable during a connect, a response, or the start of a replay. ' +
         'This value is also the lifetime of a replay token.',
     }),
     sessionLivenessCheckIntervalNs: duration({
@@ -114,7 +114,7 @@ export const controlSettings = settingsTable(
       isBasic: true,
       default: '',
       doc:
-        "Permissions of client keys for other owners' recordings, if the driver has keys. Each grant is KEY:read:SCOPE or KEY:change:SCOPE, " +
+        'Grants a client key access to recordings that other keys own. Applies only if the driver has keys. Each grant is KEY:read:SCOPE or KEY:change:SCOPE, ' +
         'where SCOPE is stream=ID, owner=KEY or all. As KEY, the literal (keyless) means all clients without a key.',
     }),
   },

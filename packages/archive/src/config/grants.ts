@@ -10,7 +10,7 @@ export interface Grant {
   readonly keyName: string;
   /** Whether the key may also stop, extend, truncate and purge the recordings. */
   readonly mayChange: boolean;
-  /** The owner whose recordings the grant covers. Undefined: all owners, and also recordings without an owner. */
+  /** The key whose recordings the grant covers. If undefined, it covers all recordings, even those without an owner. */
   readonly owner: string | undefined;
   /** The stream whose recordings the grant covers. Undefined: all streams. */
   readonly streamId: number | undefined;

@@ -17,13 +17,13 @@ export type ArchiveThread = 'conductor' | 'recorder' | 'replayer';
 type ThreadConfig = SettingsConfig<typeof threadSettings>;
 
 /**
- * The backoff for a dedicated thread. It uses 100 yields, which take as long as Java Aeron's 20, because a yield here
- * is not a system call. With only 20 yields (about 5 µs) the thread would park too early, and a park costs at least 50
- * µs.
+ * The backoff for a dedicated thread. It yields 100 times before it parks. That takes as long as Java Aeron's 20
+ * yields, because a yield here is not a system call. After only 20 yields (about 5 µs) the thread would park too early,
+ * and a park costs at least 50 µs.
  */
 const DEDICATED_BACKOFF = { ...DEFAULT_BACKOFF, maxYields: 100 };
 
-/** Creates the idle strategy of a thread. Recorder and replayer use the conductor's, unless they have their own. */
+/** Creates a thread's idle strategy. The recorder and the replayer default to the conductor's strategy. */
 export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig, sharing?: ThreadSharing): IdleStrategy {
   const name = thread === 'conductor' ? undefined : config[`${thread}IdleStrategy`];
   const initArgs =
@@ -41,7 +41,7 @@ const PARK_WITH_WAKE_UPS_NS = 100_000_000;
 /** The maximum park time with a Java or C driver, which sends no wake-up signals. */
 const PARK_WITHOUT_WAKE_UPS_NS = 20_000_000;
 
-/** The maximum park time of an idle conductor. Parking can delay timers, but not syncs. */
+/** The maximum park time of an idle conductor. Parking can delay timers, but it does not delay file syncs. */
 export function maxParkNs(isWoken: boolean): number {
   return isWoken ? PARK_WITH_WAKE_UPS_NS : PARK_WITHOUT_WAKE_UPS_NS;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings rows for what an archive stores: recording, replay, replication, retention and directories. */
+/** The archive's settings for recording, replay, replication, retention and directories. */
 import {
   boolean,
   duration,
@@ -16,7 +16,7 @@ import {
   text,
 } from '@aeron/core/internal';
 
-// Settings rows: recording, replay and replication.
+// The settings for recording, replay and replication.
 
 const powerOfTwo = (value: number): string | undefined =>
   Number.isInteger(Math.log2(value)) ? undefined : 'not a power of two';
@@ -107,7 +107,7 @@ export const recordingSettings = settingsTable(
     }),
     recordChecksum: text({
       property: 'aeron.archive.record.checksum',
-      doc: 'Payload checksum that is stored with each recorded frame, in place of its session id: CRC-32, CRC-32C, or a module whose export `createChecksum` returns a Checksum. In a protected recording, only CRC-32 and CRC-32C replace the built-in frame checksum, which covers both header and payload. Unset: none.',
+      doc: 'Payload checksum that is stored with each recorded frame, in the session id field: CRC-32, CRC-32C, or a module whose export `createChecksum` returns a Checksum. A protected recording normally has a checksum of header and payload. CRC-32 or CRC-32C replaces that checksum, but a custom module does not. Unset: none.',
     }),
     replayChecksum: text({
       property: 'aeron.archive.replay.checksum',
@@ -136,14 +136,14 @@ export const recordingSettings = settingsTable(
   'Recording, replay and replication',
 );
 
-// Settings rows: limits beyond which the archive deletes data automatically. By default there are none.
+// The retention settings: limits beyond which the archive deletes data automatically. By default there are none.
 
 export const retentionSettings = settingsTable(
   {
     retentionMaxAgeNs: duration({
       property: 'aeron.archive.retention.max.age',
       isBasic: true,
-      doc: 'Maximum age of a segment file since its last write, such as 7d. Older files are deleted. Unset: no limit.',
+      doc: 'How long a segment file is kept after its last write, such as 7d. Older files are deleted. Unset: no limit.',
     }),
     retentionMaxBytes: size({
       property: 'aeron.archive.retention.max.bytes',
@@ -168,7 +168,7 @@ export const retentionSettings = settingsTable(
   'Retention',
 );
 
-// Settings rows: the directories of the archive, its catalog, its error log and its identity.
+// The settings for the archive's directories, catalog, error log and id.
 
 const MARK_FILE_HEADER_LENGTH = 8192;
 
@@ -204,7 +204,7 @@ export const directorySettings = settingsTable(
       property: 'aeron.driver.timeout',
       default: '10s',
       min: '1ms',
-      doc: 'Timeout for the media driver to start, to respond, and to send its next heartbeat. The default unit is ms.',
+      doc: 'How long the archive waits for the media driver to start, to respond, or to update its heartbeat. The default unit is ms.',
     }),
     archiveId: int64({
       property: 'aeron.archive.id',

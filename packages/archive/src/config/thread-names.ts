@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The names of the archive's threads, which tools of the operating system display. They are the same as in Java Aeron.
- */
+/** The names of the archive's threads, as shown by tools such as `top`. They are the same as in Java Aeron. */
 import type { ArchiveConfig } from './archive-config.ts';
 
 const CONDUCTOR = { classic: 'archive-conductor', new: 'aeron-ar-cnd' } as const;

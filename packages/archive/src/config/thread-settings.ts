@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings rows: threads and idling of the archive. */
+/** The settings for the archive's threads and idle strategies. */
 import {
   boolean,
   choice,

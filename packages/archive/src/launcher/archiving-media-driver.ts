@@ -12,13 +12,13 @@ import { Archive } from '../server/archive.ts';
 import type { ArchiveDependencies, ArchiveOptions } from '../server/archive-options.ts';
 import { checkArchiveOptions } from '../server/archive-options.ts';
 
-/** Makes spies count as subscribers, so that a UDP publication that only the archive reads is connected. */
+/** Makes spies count as subscribers. Otherwise a UDP publication that only the archive reads would never connect. */
 const SPIES_CONNECT = { 'aeron.spies.simulate.connection': 'true' } as const;
 
 /** The options of the media driver, the options of the archive, and the options that apply to both. */
 export interface ArchivingMediaDriverOptions
   extends Pick<ArchiveDependencies, 'errorHandler' | 'logger' | 'properties' | 'environment' | 'signal'> {
-  /** The options of `MediaDriver.launch`. `spiesSimulateConnection` is true unless it is set. */
+  /** The options of `MediaDriver.launch`. Here, `spiesSimulateConnection` defaults to true. */
   readonly driver?: MediaDriverOptions;
   /** The options of `Archive.launch`. */
   readonly archive?: Omit<ArchiveOptions, 'aeronDirectoryName' | 'driverAgentInvoker'>;
@@ -37,7 +37,7 @@ export class ArchivingMediaDriver implements AsyncDisposable {
   readonly archive: Archive;
   /**
    * Resolves when both have closed. If one of them closes, the other one is closed, too. Rejects if one of them has
-   * failed. A rejection needs no handler, because the error also goes to `errorHandler`.
+   * failed. You need not handle the rejection, because the error also goes to `errorHandler`.
    */
   readonly closed: Promise<void>;
 
@@ -51,8 +51,8 @@ export class ArchivingMediaDriver implements AsyncDisposable {
   /**
    * Launches a media driver and an archive. The promise resolves when both can serve clients.
    *
-   * @throws AeronError as `MediaDriver.launch` and `Archive.launch`. After an error, neither the driver nor the archive
-   * runs.
+   * @throws the errors of `MediaDriver.launch` and `Archive.launch`. After an error, neither the driver nor the archive
+   *   runs.
    */
   static async launch(options: ArchivingMediaDriverOptions = {}): Promise<ArchivingMediaDriver> {
     checkLaunchOptions(options);
@@ -61,11 +61,11 @@ export class ArchivingMediaDriver implements AsyncDisposable {
   }
 
   /**
-   * Launches a driver and an archive for this application alone. The driver is launched as by
-   * `MediaDriver.launchEmbedded`. The archive has no UDP channel for clients, unless `archive.controlChannel` names one
-   * or a setting enables it. The recordings stay on disk after closing.
+   * Launches a driver and an archive for this application alone. The driver is launched with
+   * `MediaDriver.launchEmbedded`. The archive accepts no clients over UDP, unless `archive.controlChannel` is set or a
+   * setting enables that. The recordings stay on disk after closing.
    *
-   * @throws AeronError as `launch`.
+   * @throws the errors of `launch`.
    */
   static async launchEmbedded(options: ArchivingMediaDriverOptions = {}): Promise<ArchivingMediaDriver> {
     checkLaunchOptions(options);

@@ -1,18 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Prepares the next segment file while the current one fills up, and reserves its disk space step by step. A disk that
- * is almost full is therefore noticed half a segment before data would be lost. Until the file is used, its name does
- * not match that of a segment, so that no archive reads it.
+ * is almost full is therefore noticed half a segment before data would be lost. Until it is needed, the file has a
+ * different suffix, so that no archive reads it as a segment.
  */
 import { AeronError, type Clock, type Files, type OpenFile } from '@aeron/core/internal';
 import { PREPARED_SEGMENT_SUFFIX, SEGMENT_SUFFIX } from '../common/segment-files.ts';
 
 const STEP_LENGTH = 1024 * 1024;
-/** Maximum reservation steps per call, so that a recording never blocks to reserve a whole segment. */
+/** The maximum number of allocation steps per `reserve` call, so that one call never blocks for a whole segment. */
 const STEPS_PER_CALL = 8;
-/** A step that takes longer counts as slow, as on an in-memory file system (docs/internals/archive.md#syncs). */
+/**
+ * An allocation step that takes longer than this is slow. In-memory file systems have such steps
+ * (docs/internals/archive.md#syncs).
+ */
 const STEP_MAX_NS = 150_000;
-/** Reserving stops after this many consecutive slow steps. A single one may be due to preemption. */
+/**
+ * Preallocation stops after this many consecutive slow steps. One slow step may only mean that the thread was
+ * preempted.
+ */
 const MAX_CONSECUTIVE_SLOW_STEPS = 3;
 
 const SPACE_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'STORAGE_SPACE']);
@@ -37,7 +43,7 @@ export class NextSegment {
     this.#file.truncate(0); // a file may be left over from a crash
   }
 
-  /** Whether the file was deleted externally. */
+  /** Whether another process has deleted the file. */
   get isDeleted(): boolean {
     return this.#file.linkCount() === 0;
   }
@@ -56,7 +62,7 @@ export class NextSegment {
         const startNs = this.#clock.nanoTime();
         this.#file.allocate(Math.min(this.#reservedLength + STEP_LENGTH, segmentFileLength), this.#reservedLength);
         if (this.#reservedLength === 0 && this.#file.nextData(0) === 0) {
-          // Stops if the allocation wrote zeros, which recovery could not distinguish from a lost page.
+          // Stop preallocating if it wrote real zeros, because recovery could not distinguish them from a lost page.
           this.#isReserving = false;
           this.#file.truncate(0);
           return;
@@ -91,7 +97,9 @@ export class NextSegment {
     }
   }
 
-  /** Whether the disk has space for another step, plus one segment that is kept free for e.g. a cluster's snapshot. */
+  /**
+   * Whether the disk has space for another step and still has one segment's length free, for example for a snapshot.
+   */
   #hasSpaceForStep(segmentFileLength: number): boolean {
     const usableLength = this.#files.usableSpace(this.#preparedPath);
     this.isDiskNearlyFull = usableLength < segmentFileLength - this.#reservedLength;

@@ -14,17 +14,17 @@ import type { SyncMarker } from '../storage/commit-file.ts';
 export interface SyncedRecording extends RecordingGeometry {
   /** Everything before this position is already durable. */
   readonly durablePosition: number;
-  /** The number of truncations. A sync that started in an earlier revision is stale. */
+  /** How often the recording was truncated. A sync that started before the latest truncation is stale. */
   readonly revision: number;
 }
 
 export interface SyncPolicy {
   /**
-   * The sync level, with the same values as `fileSyncLevel`. If it is above 0, the catalog entry and all data before
-   * the join position must already be durable.
+   * The sync level, with the same values as `fileSyncLevel`. If it is above 0, the sender must first make the catalog
+   * entry and all data before the join position durable.
    */
   readonly syncLevel: number;
-  /** The fields of each sync marker other than the position. Set only for a protected recording. */
+  /** The values, other than the position, to write into each `SyncMarker`. Set only for a protected recording. */
   readonly protection?: Omit<SyncMarker, 'position'> | undefined;
 }
 
@@ -44,7 +44,10 @@ export interface StartRecordingCommand extends SyncedRecording, SyncPolicy {
   readonly recordingPosition: CounterReference;
 }
 
-/** Stops at the written position. The recorder replies `recordingStopped`. No-op for an unknown recording. */
+/**
+ * Stops a recording at the position written so far. The recorder replies `recordingStopped`. No-op for an unknown
+ * recording.
+ */
 export interface StopRecordingCommand {
   readonly type: 'stopRecording';
   readonly recordingId: number;
@@ -59,10 +62,10 @@ export interface DrainRecordingCommand {
   readonly recordingId: number;
 }
 
-/** Forces all that was written of a recording to disk now. The recorder replies `recordingDurable`. */
+/** Syncs all written data of a recording to disk now. The recorder replies `recordingDurable`. */
 export interface SyncRecordingCommand extends SyncedRecording {
   readonly type: 'syncRecording';
-  /** A lower bound of the written position. */
+  /** The recording has been written at least up to this position. */
   readonly position: number;
 }
 
@@ -79,8 +82,8 @@ export interface ArchiveFailure {
 }
 
 /**
- * The recorder has finished with the recording, its log and its counters: after `stopRecording`, at the end of the
- * stream, or because of an error.
+ * The recorder no longer uses the recording, its log buffer or its counters. Sent after `stopRecording`, at the end of
+ * the stream, or after an error.
  */
 export interface RecordingStoppedReply {
   readonly type: 'recordingStopped';
@@ -128,7 +131,7 @@ export interface RecordingWarningReply {
   readonly warning: RecordingWarning;
 }
 
-/** The message for a warning in logs. */
+/** Returns the log message for a warning. */
 export function warningText(warning: RecordingWarning): MessageText {
   if (warning.kind === 'segmentRestored') {
     const { recordingId, segmentFile } = warning;

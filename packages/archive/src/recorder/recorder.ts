@@ -38,11 +38,11 @@ const COMMANDS_PER_CYCLE = 10;
 const WATCH_INTERVAL_NS = 100_000_000;
 /** The interval for checking disk space and segment files while nothing is written. */
 const IDLE_WATCH_INTERVAL_NS = 500_000_000;
-/** Maximum duration of a duty cycle that keeps writing. Ending the cycle after each write would add latency. */
+/** How long one duty cycle may keep writing frames. Ending the cycle after each write would add latency. */
 const BUSY_CYCLE_NS = 500_000;
 /**
- * The maximum number of empty polls after a write. Together they take a few microseconds, which is enough to catch the
- * next message of a publisher that waits for each message to be recorded.
+ * The maximum number of empty polls after a write. They take a few microseconds in total. That is long enough for a
+ * publisher that waits for each acknowledgement to send its next message.
  */
 const EMPTY_POLLS_MAX = 400;
 
@@ -51,9 +51,9 @@ export interface RecorderDependencies extends Omit<RecordingDependencies, 'store
   readonly config: RecordingDependencies['config'] &
     SyncDependencies['config'] &
     Pick<ArchiveConfig, 'lowStorageSpaceThreshold'>;
-  /** Whether nothing else in the thread is urgent, so that a duty cycle may wait for further frames. Default: never. */
+  /** Whether the thread has no other urgent work, so that a duty cycle may spin for more frames. Default: false. */
   readonly hasDedicatedThread?: () => boolean;
-  /** An empty schedule for the recorder's jobs. By default the recorder creates a schedule that polls. */
+  /** An empty schedule for the recorder's jobs. By default the recorder creates one that polls and gets no wake-ups. */
   readonly schedule?: Schedule;
 }
 
@@ -63,13 +63,16 @@ export interface RecorderQueues {
   readonly replies: AgentOutbox<RecorderReply>;
 }
 
-/** The recorder's state and job for one recording, from its start or first sync request until its last sync ends. */
+/**
+ * The recorder's state and job for one recording. It exists from the start or first sync request until the last sync
+ * ends.
+ */
 interface RecordingEntry {
   readonly sync: RecordingSync;
   readonly job: Job;
-  /** Undefined while nothing is recorded. */
+  /** Undefined while no image is being recorded. */
   session: RecordingSession | undefined;
-  /** Whether the recording's syncs are done, or one of them has failed. */
+  /** Whether the entry was removed, because its syncs are complete or one of them failed. */
   isOver: boolean;
 }
 
@@ -92,7 +95,7 @@ export class Recorder implements Agent {
   #lastWatchNs = 0;
   #nextWatchNs = 0;
   #isSpaceLow = false;
-  /** The free space at the time that a recording could not reserve its next segment; 0 if space is not low. */
+  /** The free disk space at the time when a recording failed to reserve its next segment. 0 if space is not low. */
   #lowUsableBytes = 0;
 
   /** @param onError receives the errors that are not reported to a client. */
@@ -185,7 +188,7 @@ export class Recorder implements Agent {
       sync.onStarted(command, this.#dependencies.clock.nanoTime());
     } catch (error) {
       if (sync.durablePosition < joinPosition) {
-        // Clearing the tail syncs the file, so the error may be a failed sync. Treat it as one.
+        // The error may be a failed sync, because opening the segment clears its tail and syncs it. Treat it as one.
         this.#failSync(sync, error);
       }
       const failure = toArchiveFailure(error);
@@ -235,7 +238,7 @@ export class Recorder implements Agent {
     }
   }
 
-  /** Writes a block, and further ones while frames keep coming. @returns bytes recorded. */
+  /** Writes one block of frames, and keeps writing while more arrive. @returns the number of bytes recorded. */
   #recordAll(session: RecordingSession, nowNs: number): number {
     let totalLength = this.#record(session, nowNs);
     if (totalLength > 0) {
@@ -346,7 +349,10 @@ export class Recorder implements Agent {
     this.#queues.replies.send({ type: 'recordingDurable', recordingId, position, revision });
   }
 
-  /** Ends a recording after a failed sync. A retry could report success although the OS dropped the data. */
+  /**
+   * Ends a recording after a failed sync. The sync is not retried: a retry could succeed although the OS dropped the
+   * data.
+   */
   #failSync(sync: RecordingSync, error: unknown): void {
     const { recordingId } = sync.recording;
     sync.resetSyncMarker();
@@ -373,7 +379,7 @@ export class Recorder implements Agent {
       this.#lastWatchNs = nowNs;
       this.#nextWatchNs = nowNs + IDLE_WATCH_INTERVAL_NS;
       this.#checkDisk();
-      // No wake-up announces that an image is gone, so wake each recording to let it check.
+      // An image can disappear without a wake-up, so wake each recording's job to check for that.
       for (const { job } of this.#recordings.values()) {
         job.wake();
       }
@@ -400,8 +406,8 @@ export class Recorder implements Agent {
   }
 
   /**
-   * Warns immediately if a write failed for lack of space. Postpones the next check, so that the check can't clear the
-   * warning immediately.
+   * Warns immediately if a write failed for lack of space. Also postpones the next disk check, which could otherwise
+   * clear the warning at once.
    */
   #warnIfFull(failure: ArchiveFailure | undefined): void {
     if (failure?.code === 'STORAGE_SPACE') {
@@ -418,7 +424,7 @@ export class Recorder implements Agent {
     const thresholdBytes = config.lowStorageSpaceThreshold;
     this.#runReportingErrors(() => {
       const usableBytes = files.usableSpace(config.archiveDirectoryName);
-      // Keep the low-space state until space is freed. `isLowOnSpace` alone is not enough, because it resets with each
+      // Stay in the low-space state until space is freed. `isLowOnSpace` cannot show that, because it resets with each
       // new segment.
       const lowBytes = Math.max(this.#lowUsableBytes, isLowOnSpace ? usableBytes : 0);
       const isLow = hasWriteFailed || usableBytes <= Math.max(thresholdBytes, lowBytes);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The recorder's half of an active recording: writes one image into segment files. It maps the log itself, since the
- * Image belongs to another thread. It publishes its position only after a block is written, so that the publisher can't
- * overwrite data that is being read. The conductor's half is server/recording/active-recording.ts.
+ * Image belongs to another thread. It advances the subscriber position only after a block is written, so that the
+ * publisher can't overwrite that block earlier. The conductor's half is server/recording/active-recording.ts.
  *
  * @source aeron-archive/RecordingSession
  */
@@ -50,7 +50,9 @@ import type { OpenSegment, RecordingSync } from './recording-sync.ts';
 
 /** Minimum interval between end-of-stream checks, which allocate and contend for the publisher's cache line. */
 const END_CHECK_INTERVAL_NS = 50_000;
-/** Idle time before the recorder checks that the image still exists. Each write already checks that. */
+/**
+ * How long a recording must be idle before the recorder checks that its image still exists. Each write checks that too.
+ */
 const IMAGE_CHECK_DELAY_NS = 20_000_000;
 /** Maximum unsynced bytes at sync level 1 or 2. Beyond this, the recording back pressures the publisher. */
 const MAX_UNSYNCED_LENGTH = 64 * 1024 * 1024;
@@ -75,7 +77,7 @@ export class RecordingSession {
   isDraining = false;
   /** Whether more frames may be available after the last `doWork`. */
   hasMore = false;
-  /** Whether `doWork` has left frames unwritten because the recording is too far ahead of its syncs. */
+  /** Whether `doWork` stopped writing because too much written data is still unsynced. */
   isThrottled = false;
   /** The reason why the recording ends early, if it does. */
   failure: ArchiveFailure | undefined;
@@ -85,10 +87,10 @@ export class RecordingSession {
   readonly #log: LogBuffers;
   /** Wakes the threads that wait for the counter `rec-pos`. */
   readonly #recordedQueue: WaitQueue;
-  /** Wakes the publisher each time the subscriber position has advanced by a step. */
+  /** Wakes the publisher each time the subscriber position crosses a multiple of `#stepLength`. */
   readonly #consumedQueue: WaitQueue;
   readonly #stepLength: number;
-  /** Wakes the recorder for new data. */
+  /** Wakes the recorder when the image has new data. */
   readonly #data: Watch;
   readonly #job: Job;
   readonly #subscriberPosition: GuardedCounter;
@@ -96,7 +98,10 @@ export class RecordingSession {
   #publishedPosition: number;
   #nextEndCheckNs = 0;
 
-  /** @throws AeronError if the log does not fit the recording or the first segment can't be opened. */
+  /**
+   * @throws AeronError if the segment length is not a multiple of the term length, or the first segment can't be
+   *   opened.
+   */
   constructor(command: StartRecordingCommand, dependencies: RecordingDependencies, sync: RecordingSync, job: Job) {
     const { joinPosition, segmentFileLength } = command;
     const { counters, mapper, wakeFile } = dependencies;
@@ -201,7 +206,7 @@ export class RecordingSession {
     this.sync.segment = this.sync.segment === this.writer ? undefined : this.sync.segment;
     this.#data.close();
     this.#log.close();
-    this.writer.close(); // last, because it throws if the disk fails
+    this.writer.close(); // closed last, because it throws if the disk fails
   }
 }
 
@@ -221,13 +226,13 @@ function checkSegmentLength(segmentFileLength: number, termBufferLength: number)
   if (!(segmentFileLength >= termBufferLength && segmentFileLength % termBufferLength === 0)) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`segment must hold whole terms: segmentFileLength=${segmentFileLength} termBufferLength=${termBufferLength}`,
+      withFields`segment file length must be a multiple of the term length: segmentFileLength=${segmentFileLength} termBufferLength=${termBufferLength}`,
     );
   }
 }
 
-// Writes the frames of one recording into its segment files: each block by one system call, straight from the term. Of
-// padding only the header is written; the rest stays a hole in the file.
+// Writes the frames of one recording into its segment files. Each block takes one system call, directly from the term
+// buffer. For a padding frame, only the header is written. The rest remains a hole in the sparse file.
 //
 // @source aeron-archive/RecordingWriter
 
@@ -236,9 +241,15 @@ export interface SegmentDependencies {
   readonly files: Files;
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly store: SegmentStore;
-  /** Java Aeron's payload checksum. A built-in one replaces the frame checksum in data frames. */
+  /**
+   * The payload checksum, as in Java Aeron. In a protected recording, CRC-32 or CRC-32C replaces the checksum of data
+   * frames.
+   */
   readonly checksum: Checksum | undefined;
-  /** Returns a scratch buffer for the largest write. Checksums go into a copy, because terms must not be modified. */
+  /**
+   * Returns a scratch buffer that fits the largest write. Checksums are added to a copy, because terms must not be
+   * modified.
+   */
   readonly copyBuffer: () => AtomicBuffer;
 }
 
@@ -257,7 +268,7 @@ class SegmentWriter implements OpenSegment {
    *
    * @param epoch the epoch for the frame checksums, if the recording is protected.
    * @throws AeronError FILE_ACCESS if the recording is new but its first segment has data, or if the segment to extend
-   * is missing; or what the file system reports.
+   *   is missing; any file system error.
    */
   constructor(dependencies: SegmentDependencies, recording: RecordingGeometry, position: number, epoch?: number) {
     this.#epoch = epoch;
@@ -290,14 +301,15 @@ class SegmentWriter implements OpenSegment {
       try {
         this.#rollOver(); // as in Java Aeron, an empty segment follows a full one
       } catch {
-        // The new file is not needed until the next block. The append of that block retries, and reports the error.
+        // Ignore the error: the new file is needed only for the next block, whose `append` retries and reports a
+        // failure.
       }
     }
   }
 
   /**
-   * Writes the current segment again if its file was deleted. The content can be read as long as the old file is open.
-   * The copy is synced, because a part of it may already count as durable.
+   * Recreates the current segment file if it was deleted, by copying from the handle that is still open. The copy is
+   * synced, because some of its data may already have been reported as durable.
    *
    * @returns the path of the restored segment; undefined if the file was not deleted.
    */

@@ -27,7 +27,7 @@ const CHECKPOINT_INTERVAL_NS = 50_000_000;
 /** The delay between writing a sync marker and syncing it, so that one sync covers several commits. */
 const SYNC_MARKER_DELAY_NS = 100_000_000;
 
-/** How long a sync is delayed while only fragments of an incomplete message are unsynced. */
+/** How long to delay a sync while the only unsynced data is the start of an incomplete message. */
 const FRAGMENT_DELAY_NS = 5_000_000;
 
 const sector = new Uint8Array(SECTOR_LENGTH);
@@ -49,21 +49,23 @@ export class RecordingSync {
   writtenPosition: number;
   /** Everything before this position is durable. */
   durablePosition: number;
-  /** The durable position to report to the conductor. */
+  /**
+   * The durable position to report to the conductor. Updates are rate-limited, because each one changes the catalog.
+   */
   checkpointPosition: number;
   recording: SyncedRecording;
   /** Whether nothing more will be written. */
   isStopped = true;
   /** The recording session's open segment, if any. A sync uses this handle instead of reopening the file. */
   segment: OpenSegment | undefined;
-  /** Where the trailing fragments of an incomplete message begin. No client waits for their sync. */
+  /** The start of the incomplete message at the end of the recording, if any. No client waits for its sync. */
   partialMessagePosition = Number.POSITIVE_INFINITY;
   readonly #dependencies: SyncDependencies;
   /** The commit file. It stays open from the write of a sync marker until the sync of that marker. */
   #commitFile: OpenFile | undefined;
   #syncLevel = 0;
   #protection: SyncPolicy['protection'];
-  /** The highest position that the commit file may have. */
+  /** The highest position that may have been written to the commit file. */
   #markerPosition = 0;
   #storedPosition: number;
   #markerSync: FileSync | undefined;
@@ -72,7 +74,7 @@ export class RecordingSync {
   /** Positions up to this one count as durable only after their sync marker has been synced. */
   #awaitedEnd = 0;
   #syncedPosition: number;
-  /** Up to this position, each sync starts without waiting for the interval. */
+  /** Data up to this position is synced immediately, without waiting for the sync interval. */
   #targetPosition = 0;
   #nextStartNs = Number.POSITIVE_INFINITY;
   #nextCheckpointNs = Number.NEGATIVE_INFINITY;
@@ -118,8 +120,8 @@ export class RecordingSync {
   }
 
   /**
-   * Adopts the conductor's state. If a truncation happened during a sync, a success of that sync is ignored, but a
-   * failure still counts.
+   * Takes over the recording state that the conductor sent. If the recording was truncated during a sync, that sync's
+   * success is ignored, but its failure still counts.
    */
   update(recording: SyncedRecording, position: number): void {
     if (recording.revision !== this.recording.revision) {
@@ -188,7 +190,10 @@ export class RecordingSync {
     this.durablePosition = this.checkpointPosition = this.#syncedPosition = this.writtenPosition;
   }
 
-  /** Resets the sync marker to the durable position, so that truncating after a failure is not seen as corruption. */
+  /**
+   * Lowers the sync marker to the durable position. Otherwise truncating the recording after a failure would look like
+   * corruption.
+   */
   resetSyncMarker(): void {
     try {
       if (this.#markerPosition > this.durablePosition) {
@@ -199,7 +204,7 @@ export class RecordingSync {
     }
   }
 
-  /** Closes the commit file. The next sync marker opens it again. */
+  /** Closes the commit file. It is reopened when the next sync marker is written. */
   close(): void {
     const file = this.#commitFile;
     this.#commitFile = undefined;
@@ -256,8 +261,8 @@ export class RecordingSync {
     this.#syncs = undefined;
     if (position > this.#syncedPosition) {
       this.#syncedPosition = position;
-      // Wait for the sync of a segment's first sync marker. Otherwise the loss of the whole segment file would look
-      // like an unfinished write.
+      // The first sync marker of each segment must be synced before its position counts as durable. Otherwise the loss
+      // of the whole segment file would look like an unfinished write.
       if (position > this.#directorySyncedEnd || this.#syncLevel === 0) {
         this.#awaitedEnd = position;
       }
@@ -294,7 +299,7 @@ export class RecordingSync {
     return this.durablePosition > durablePosition || this.#storedPosition > storedPosition ? 1 : 0;
   }
 
-  /** Writes the sync marker of a protected recording. Each sync reopens the file, in case it was replaced. */
+  /** Writes the sync marker of a protected recording. Before a sync, the file is reopened, in case it was replaced. */
   #writeSyncMarker<Result>(position: number, sync?: (file: OpenFile) => Result): Result | undefined {
     const protection = this.#protection;
     if (protection === undefined) {

@@ -16,14 +16,14 @@ import type { StartReplayCommand } from './replayer-commands.ts';
 /** The size of each read. It exceeds the maximum data frame length, so one read finds a data frame's header. */
 const READ_LENGTH = 64 * 1024;
 /**
- * The maximum distance of the backward search for a frame header, because the search blocks other replays. Only a
- * padding frame can be longer than this.
+ * The maximum distance to search backwards for a frame header. It is limited because the search blocks other replays.
+ * Only a padding frame can be longer than this.
  */
 const MAX_SEARCH_LENGTH = 16 * READ_LENGTH;
 
 type Recording = Pick<StartReplayCommand, 'startPosition' | 'termBufferLength' | 'initialTermId' | 'streamId'>;
 
-/** Whether the bytes at `offset` are the header of the frame that the recording has at `position`. */
+/** Whether the bytes at `offset` are a frame header that belongs at `position` in this recording. */
 export function isFrameOf(recording: Recording, position: number, buffer: AtomicBuffer, offset: number): boolean {
   const { termBufferLength, initialTermId, streamId } = recording;
   const termOffset = computeTermOffsetFromPosition(position, termBufferLength);
@@ -39,7 +39,8 @@ export function isFrameOf(recording: Recording, position: number, buffer: Atomic
  * Searches backwards for the frame that contains an aligned position.
  *
  * @param reader a reader that has opened the segment of that position.
- * @returns the start and end position of the frame; undefined in corrupt data, or deep inside long padding.
+ * @returns the start and end position of the frame; undefined if the data is corrupt, or if the frame is padding that
+ *   starts more than `MAX_SEARCH_LENGTH` earlier.
  */
 export function enclosingFrame(
   reader: SegmentReader,

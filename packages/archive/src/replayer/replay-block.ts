@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Turns recorded frames into frames of the replaying publication, in place: replaces their session id and stream id,
- * and nothing else.
+ * Rewrites recorded frames in place for the replay publication. Only their session id and stream id change.
  *
  * @hot
  */

@@ -13,8 +13,8 @@ export interface ReplayDependencies {
   readonly wakeFile?: WakeFile | undefined;
   readonly fileIo?: FileIoCounters;
   readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'connectTimeoutNs' | 'replayStallTimeoutNs'>;
-  /** A buffer for a frame header. */
+  /** A scratch buffer that holds one frame header. */
   readonly header: AtomicBuffer;
-  /** Verifies each frame, if given. */
+  /** If set, each replayed frame is verified with this checksum. */
   readonly checksum?: Checksum | undefined;
 }

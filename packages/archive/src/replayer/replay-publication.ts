@@ -28,7 +28,7 @@ export class ReplayPublication {
   readonly #dataWaitQueue: WaitQueue;
   readonly #windowWatch: Watch;
 
-  /** @throws AeronError if the log can't be mapped or is not a publication's. */
+  /** @throws AeronError if the log can't be mapped, or does not belong to a publication. */
   constructor({ mapper, counters, wakeFile }: ReplayDependencies, logFile: string, limitId: number, job: Job) {
     this.#limitCounter = new AtomicCounter(counters.valuesBuffer, limitId);
     this.#buffers = LogBuffers.map(mapper, logFile);
@@ -71,12 +71,12 @@ export class ReplayPublication {
     return this.#limit.admits(frameLength - DATA_HEADER_BLOCK_LENGTH, this.termLength);
   }
 
-  /** The bytes for which the driver has reserved memory, from the position of the last call of `hasCapacityFor`. */
+  /** The bytes that the driver has reserved memory for, counted from the position at the last `hasCapacityFor` call. */
   get reservedBytes(): number {
     return this.#limit.reservation.availableBytes(this.#limit.position);
   }
 
-  /** Makes the driver wake this thread when the limit moves. */
+  /** Makes the driver wake this thread when the publisher limit advances. */
   watchWindow(): void {
     this.#windowWatch.requestArm();
   }
@@ -93,7 +93,7 @@ export class ReplayPublication {
 
   /**
    * Makes a block of data frames visible to subscribers. The caller has already written the frames to the term at
-   * `position`, all but the length field of the first frame.
+   * `position`, except for the first frame's length field.
    *
    * @param length the total length of the frames in bytes.
    */

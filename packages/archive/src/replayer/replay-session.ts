@@ -61,17 +61,17 @@ export class ReplaySession {
   /** The position of the last individually verified frame, to avoid verifying it again while the replay waits. */
   #verifiedPosition = -1;
   #limitCounter: GuardedCounter | undefined;
-  /** The recording may be read up to here. */
+  /** The position up to which the recording may be read. */
   #readLimit: number;
-  /** The replay ends here. */
+  /** The position at which the replay ends. */
   #replayLimit: number;
   #position: number;
-  /** The time at which the replay fails unless subscribers free capacity; undefined while there is capacity. */
+  /** The time at which a back-pressured replay fails. Undefined while there is no back pressure. */
   #stallDeadlineNs: number | undefined;
   #state: ReplayState = 'OPENING';
   #failure: ArchiveFailure | undefined;
 
-  /** @throws AeronError if the publication's log can't be mapped or does not fit the recording. */
+  /** @throws AeronError if the publication's log can't be mapped, or has the wrong term length or position. */
   constructor(command: StartReplayCommand, dependencies: ReplayDependencies, job: Job) {
     this.job = job;
     const { files, config, counters, clock } = dependencies;
@@ -112,7 +112,7 @@ export class ReplaySession {
     return this.#position >= this.#replayLimit;
   }
 
-  /** The reason why the replay ended early, if a client must be told. */
+  /** The error that ended the replay, to be sent to the client. Undefined if there is nothing to report. */
   get failure(): ArchiveFailure | undefined {
     return this.#failure;
   }
@@ -217,13 +217,13 @@ export class ReplaySession {
       return 1;
     }
     if (alignFrame(frameLength) > length) {
-      return this.#refreshReadLimit() ? 1 : 0; // the bound of the replay is inside this frame, so wait until it moves
+      return this.#refreshReadLimit() ? 1 : 0; // the read limit is inside this frame, so wait until it advances
     }
     const reservedBytes = Math.max(this.#publication.reservedBytes, alignFrame(frameLength));
     return this.#sendBlock(frameLength, Math.min(length, reservedBytes));
   }
 
-  /** Verifies a frame that is not read as a part of a block. */
+  /** Verifies the current frame separately, for cases in which `#sendBlock` does not read it. */
   #isFrameCorrupt(): boolean {
     const position = this.#position;
     if (this.#verifier === undefined || position === this.#verifiedPosition) {
@@ -259,7 +259,7 @@ export class ReplaySession {
     }
     const limit = Math.min(offset + this.#replayLimit - position, end);
     const blockEnd = rewriteFrames(this.#publication, offset, frameLength, intactEnd, limit);
-    // clear the rest of the read, such as a frame that was read only in part
+    // zero the bytes that were read beyond the block's end, such as an incomplete frame
     termBuffer.setMemory(blockEnd, end - blockEnd, 0);
     if (blockEnd === offset) {
       return this.#fail(
@@ -288,14 +288,14 @@ export class ReplaySession {
     return this.#limitCounter === undefined ? this.#readableLength() : Math.min(termRemaining, fileIoMaxLength);
   }
 
-  /** Reads the header of the frame at the position; zeros if there is none. */
+  /** Reads the frame header at `#position`. The header is all zeros if there is no frame. */
   #readHeader(): void {
     const { header } = this.#dependencies;
     header.setMemory(0, DATA_HEADER_BLOCK_LENGTH, 0);
     this.#reader.read(this.#position, header.bytes, 0, DATA_HEADER_BLOCK_LENGTH);
   }
 
-  /** Whether a frame of this recording starts at the position. */
+  /** Whether a frame of this recording starts at `#position`. */
   #isAtFrameStart(): boolean {
     this.#readHeader();
     return isFrameOf(this.#command, this.#position, this.#dependencies.header, 0);
@@ -314,7 +314,7 @@ export class ReplaySession {
       return false;
     }
     const before = this.#readLimit;
-    // Checks the state before the value, so that the value of a closed counter is certain to be its last.
+    // Check whether the counter is open before reading it, so that a closed counter yields its final value.
     const isOpen = counter.isOurs;
     this.#readLimit = Math.max(before, counter.get() ?? before);
     if (!isOpen) {
@@ -375,13 +375,13 @@ function openPublication(command: StartReplayCommand, dependencies: ReplayDepend
 // causes a fault. Writing zeros to the file first creates the pages without faults. Linux then maps sixteen pages at a
 // time.
 
-/** The length that one page fault maps. Shorter ranges are not worth a system call. */
+/** The number of bytes that one page fault maps. Shorter ranges are not worth the system call to prefault them. */
 const FAULT_LENGTH = 64 * 1024;
 const ZEROS = new Uint8Array(2 * FAULT_LENGTH);
 
 export class PagePrefaulter {
   readonly #termsLength: number;
-  /** From this position on, the log reuses its pages. */
+  /** The position at which the log buffer wraps around, after which all its pages already exist. */
   readonly #endPosition: number;
   /** The open log file; undefined after an error, in which case the replay continues without prefaulting. */
   #file: OpenFile | undefined;

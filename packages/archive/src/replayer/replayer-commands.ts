@@ -17,8 +17,8 @@ export interface StartReplayCommand {
   /** First position to send. */
   readonly replayPosition: number;
   /**
-   * The position at which the replay ends. A frame that begins before it is sent whole. 2^63 to follow a live recording
-   * until it stops.
+   * The position at which the replay ends. A frame that begins before this position is sent in full. The value 2^63
+   * follows a live recording until it stops.
    */
   readonly replayLimit: number;
   /**
@@ -29,7 +29,7 @@ export interface StartReplayCommand {
   readonly readLimit: number | CounterReference;
   /** Path of the publication's log. */
   readonly logFile: string;
-  /** Counter with the position up to which the publication may write. */
+  /** The id of the counter that holds the position up to which the publication may write. */
   readonly publicationLimitId: number;
   /** The maximum size of one read. */
   readonly fileIoMaxLength: number;
@@ -42,18 +42,18 @@ export interface StartReplayCommand {
   /** The length in bytes. */
   readonly termBufferLength: number;
   readonly initialTermId: number;
-  /** The epochs to verify each frame against. If they are left out, frames are not verified against epochs. */
+  /** The recording's epochs, against which each frame is verified. If omitted, that verification is skipped. */
   readonly spans?: readonly EpochSpan[] | undefined;
 }
 
-/** A protected recording is extended. Bounded replays may continue into the new part. */
+/** Reports that a protected recording was extended. Bounded replays may continue into the appended data. */
 export interface EpochStartedCommand {
   readonly type: 'epochStarted';
   readonly recordingId: number;
   readonly spans: readonly EpochSpan[];
 }
 
-/** Ends a replay where it is. The replayer replies `replayEnded`. No-op for an unknown replay. */
+/** Stops a replay at its current position. The replayer replies `replayEnded`. No-op for an unknown replay. */
 export interface StopReplayCommand {
   readonly type: 'stopReplay';
   readonly replaySessionId: bigint;
@@ -84,7 +84,7 @@ export interface ReplayEndedReply {
   readonly replaySessionId: bigint;
   /** Everything before this position was sent. */
   readonly position: number;
-  /** Whether everything was sent. If so, the conductor closes the publication; otherwise it revokes the publication. */
+  /** Whether the replay reached its end. The conductor closes the publication if so, and revokes it if not. */
   readonly isComplete: boolean;
   readonly error?: ArchiveFailure;
 }

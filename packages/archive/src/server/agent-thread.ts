@@ -32,7 +32,7 @@ export interface AgentThreadData {
   readonly fileIoCounterIds: ServerCounters['fileIo'];
 }
 
-/** Returns the specs in the order in which the threads are closed. */
+/** Returns the specs of the recorder and replayer threads, in the order in which the threads are closed. */
 export function agentThreadSpecs(
   config: ArchiveConfig,
   queues: RingQueueMemory<ArchiveQueueContents>,
@@ -44,7 +44,7 @@ export function agentThreadSpecs(
   });
 }
 
-/** Starts the agent of the calling thread. @throws AeronError if the files of the media driver can't be mapped. */
+/** Starts the recorder or replayer in this thread. @throws AeronError if the driver's files can't be mapped. */
 export async function startThreadAgent(
   data: AgentThreadData,
   ownPlatform: Platform,

@@ -36,9 +36,9 @@ export interface ArchiveDependencies extends ServerDependencies {
   /** Called for errors not reported to a client, and for warnings. Both are also recorded in the error log. */
   readonly errorHandler?: ErrorHandler;
   /**
-   * Runs the archive in the calling thread instead of a new one. With `cooperative` it never blocks the event loop;
-   * with `owner` it blocks the loop for some milliseconds at a time. If `threadingMode` is DEDICATED, recorder and
-   * replayer still have their own threads.
+   * Runs the archive in the calling thread instead of a new one. With `cooperative`, the archive never blocks the event
+   * loop. With `owner`, it blocks the loop for some milliseconds at a time. If `threadingMode` is DEDICATED, the
+   * recorder and the replayer still have their own threads.
    */
   readonly callingThread?: ThreadSharing;
   /**
@@ -90,7 +90,7 @@ const LOCAL_DEPENDENCIES = [
   'platform',
 ] as const satisfies (keyof ArchiveDependencies)[];
 
-/** @throws ConfigurationError, which names all invalid settings. */
+/** Resolves and validates the options. @throws ConfigurationError, which names all invalid settings. */
 export function planArchive(options: ArchiveOptions): ArchivePlan {
   const { settings } = splitOptions(options, archiveSettings, DEPENDENCIES);
   const { logger: target, properties = {}, platform = nodePlatform() } = options;

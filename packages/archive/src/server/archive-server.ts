@@ -210,7 +210,7 @@ function newDependencies(
   });
 }
 
-/** Closes the resources. The mark file is closed last, because from then on another archive may use the directory. */
+/** Closes the resources. The mark file is closed last, because that unlocks the directory for other archives. */
 function release({ markFile, errors, servedDirectory, storage, aeron }: Resources): void {
   servedDirectory.close();
   try {

@@ -36,7 +36,7 @@ export interface ArchiveSetup extends ArchiveSecurity {
   readonly platform: Platform;
   readonly config: ArchiveConfig;
   readonly checksums: ArchiveChecksums;
-  /** The way in which the conductor shares its thread. Left out in INVOKER mode. */
+  /** Whether the conductor may block its thread (`owner`) or not (`cooperative`). Omitted in INVOKER mode. */
   readonly threadUse?: ThreadSharing;
   readonly hooks: ArchiveHooks;
   /** The invoker of a media driver in the same thread. Such a driver does work only when this invoker is called. */
@@ -45,7 +45,7 @@ export interface ArchiveSetup extends ArchiveSecurity {
   readonly signal: AbortSignal | undefined;
 }
 
-// Finds the authenticator and the authorisation service that the settings name. Each thread loads modules for itself.
+// Loads the configured authenticator and authorisation service. Each thread loads the modules separately.
 
 /** The built-in authenticators by name. Java Aeron's class names are accepted too. */
 const AUTHENTICATORS: ReadonlyMap<string, Authenticator> = new Map([
@@ -56,7 +56,7 @@ const AUTHORISATION_SERVICES: ReadonlyMap<string, AuthorisationService> = new Ma
   ['DENY_ALL', DENY_ALL],
 ]);
 
-/** @throws ConfigurationError if a module can't be loaded, or does not export what it should. */
+/** @throws ConfigurationError if a module can't be loaded, or does not export the expected factory function. */
 export async function loadSecurity(config: ArchiveConfig): Promise<ArchiveSecurity> {
   const { authenticatorSupplier, authorisationServiceSupplier } = config;
   return {

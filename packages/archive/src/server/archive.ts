@@ -42,11 +42,11 @@ export class Archive implements AsyncDisposable {
   }
 
   /**
-   * Launches an archive beside a media driver. It serves clients when the promise resolves.
+   * Launches an archive that uses a local media driver. The promise resolves when the archive can serve clients.
    *
    * @throws AeronError CONFIGURATION, which names all invalid settings; ACTIVE_MARK_FILE if another archive uses the
-   * directory; DRIVER_TIMEOUT without a media driver; REGISTRATION if the driver rejects the control channels; ARCHIVE
-   * if the directory has an incompatible version; errors of the file system.
+   *   directory; DRIVER_TIMEOUT without a media driver; REGISTRATION if the driver rejects the control channels;
+   *   ARCHIVE if the directory has an incompatible version; errors of the file system.
    */
   static async launch(options: ArchiveOptions = {}): Promise<Archive> {
     const { config, platform, hooks, dependencies } = planArchive(options);
@@ -106,8 +106,8 @@ export class Archive implements AsyncDisposable {
   }
 
   /**
-   * Lets the process exit while the archive is open. Close the archive before that; otherwise the next start has to
-   * repair its recordings.
+   * Lets the process exit while the archive is open. Close the archive before the process exits; otherwise the next
+   * start has to repair the recordings.
    */
   unref(): this {
     this.#runningArchive.server.setKeepAlive(false);

@@ -21,7 +21,7 @@ import { SegmentStore } from '../storage/segment-store.ts';
 import type { ArchiveHooks } from './archive-setup.ts';
 import { PendingChanges } from './base/pending-changes.ts';
 
-/** The common prefix of the names of the mark file and of its link. */
+/** The file name prefix of the mark file, and of the link file that points to it. */
 const MARK_FILES_PREFIX = 'archive-mark.';
 
 export interface ArchiveStorage {
@@ -36,7 +36,7 @@ export interface ArchiveStorage {
 
 /**
  * @param logger reports every repair to the operator.
- * @throws ArchiveError if an incompatible version wrote the catalog; or what the file system reports.
+ * @throws ArchiveError if an incompatible version wrote the catalog; any file system error.
  */
 export function openStorage(
   platform: Platform,
@@ -97,9 +97,8 @@ export function openStorage(
 }
 
 /**
- * Whether the directory is known to use this implementation's file format, even if the mark file or the catalog header
- * says otherwise. That holds if there are commit files, or if all recordings are protected and there are no segments
- * yet.
+ * Whether the directory is known to use this implementation's file format, whatever the mark file or the catalog header
+ * says. This is true if there are commit files, or if `protectRecordings` is set and there are no segments yet.
  */
 export function hasOwnVersion(files: Files, { archiveDirectoryName, protectRecordings }: ArchiveConfig): boolean {
   const hasNoData = protectRecordings && new SegmentStore(files, archiveDirectoryName).list().size === 0;
@@ -138,7 +137,7 @@ function reportRecovery(catalog: Catalog, repairs: readonly RecordingRepair[], l
   }
 }
 
-/** Returns a function that warns once about weak durability. Calls it immediately if all recordings are protected. */
+/** Returns a function that warns once about weak durability. If `protectRecordings` is set, it warns immediately. */
 function weakSettingsWarner(
   config: ArchiveConfig,
   checksum: Checksum | undefined,
@@ -160,10 +159,10 @@ function weakSettingsWarner(
   return warn;
 }
 
-/** Deletes everything but the mark file, which shows that the directory belongs to this archive. */
+/** Deletes everything except the mark file, which shows that this archive is using the directory. */
 function deleteRecordings(files: Files, archiveDirectory: string): void {
-  for (const warn of files.list(archiveDirectory).filter((each) => !each.startsWith(MARK_FILES_PREFIX))) {
-    files.deleteTree(`${archiveDirectory}/${warn}`);
+  for (const name of files.list(archiveDirectory).filter((each) => !each.startsWith(MARK_FILES_PREFIX))) {
+    files.deleteTree(`${archiveDirectory}/${name}`);
   }
 }
 

@@ -26,7 +26,7 @@ export interface ArchiveThreadData {
   readonly config: ArchiveConfig;
 }
 
-/** @throws AeronError if the archive can't start; then nothing is left behind. */
+/** @throws AeronError if the archive can't start. All resources have then been released. */
 export async function startArchive(
   setup: ArchiveSetup,
   callingThread: ThreadSharing | undefined,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Reads and writes files that have bad sectors, so that only the unreadable sectors are lost. Those sectors read as
- * zeros, so the contents need checksums to show the loss.
+ * zeros, so the caller needs checksums to detect the loss.
  */
 
 import type { OpenFile } from '@aeron/core/internal';
@@ -14,7 +14,9 @@ export function rethrowUnlessBadSector(error: unknown): void {
   }
 }
 
-/** Reads into `target`, with zeros for bad sectors. @returns the length read, which is short only at end of file. */
+/**
+ * Reads into `target`, with zeros for bad sectors. @returns the bytes read: fewer than requested only at end of file.
+ */
 export function readAroundBadSectors(file: OpenFile, position: number, target: Uint8Array): number {
   try {
     return file.read(position, target, 0, target.length);

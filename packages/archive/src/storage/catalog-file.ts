@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The file of a catalog, with a copy of its content in memory. A change applies to both or to neither. */
+/**
+ * The catalog file, with a copy of its content in memory. Each change is applied to both the file and the copy, or to
+ * neither.
+ */
 
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { CatalogHeaderFlyweight } from '@aeron/codecs/internal-archive';
@@ -30,8 +33,8 @@ export type CatalogConfig = Pick<ArchiveConfig, 'archiveDirectoryName' | 'catalo
 export type OnCatalogResize = (oldLength: number, newLength: number) => void;
 
 /**
- * When a change is synced: as the sync level requires, immediately, by `pollDurable`, or only together with a later
- * change.
+ * When a change is synced. `configured`: as the sync level requires. `always`: immediately. `later`: by `pollDurable`.
+ * `never`: only as a side effect of syncing a later change.
  */
 export type CatalogSync = 'configured' | 'always' | 'later' | 'never';
 
@@ -48,8 +51,8 @@ export class CatalogFile {
   #content: AtomicBuffer;
   readonly #onResize: OnCatalogResize | undefined;
   /**
-   * The sequence number of the last change. It starts at 1, so that anything that the previous run left unsynced counts
-   * as a change to sync.
+   * The sequence number of the last change. It starts at 1, which forces a first sync, in case the previous process
+   * left unsynced data.
    */
   #changeCount = 1;
   #durableCount = 0;
@@ -81,7 +84,7 @@ export class CatalogFile {
     }
   }
 
-  /** A copy of the whole file. Changes go through `change`. */
+  /** The in-memory copy of the file. Modify it only through the `change` method. */
   get content(): AtomicBuffer {
     return this.#content;
   }
@@ -94,8 +97,8 @@ export class CatalogFile {
   /**
    * Writes the header of a new catalog, or checks the header of an existing one.
    *
-   * @param isOwnVersion whether other files show that the directory uses this implementation's format. If so, an
-   * unexpected header counts as corruption, and is rewritten.
+   * @param isOwnVersion whether other files in the directory show that this implementation, not Java Aeron, wrote it.
+   *   If so, an unexpected header counts as corruption, and is rewritten.
    * @throws ArchiveError if an incompatible version wrote the catalog.
    */
   initialiseHeader(isOwnVersion: boolean): void {
@@ -141,7 +144,10 @@ export class CatalogFile {
     }
   }
 
-  /** Blocks until all changes are synced, whatever the sync level. Changes made with `never` are not covered. */
+  /**
+   * Blocks until all changes are synced, whatever the sync level. Changes with the sync mode `never` don't trigger a
+   * sync.
+   */
   makeDurable(): void {
     if (this.#durableCount < this.#changeCount) {
       this.#syncContent();
@@ -191,7 +197,7 @@ export class CatalogFile {
     return !isIntact;
   }
 
-  /** Grows the file to hold `length` bytes. @throws AeronError INSUFFICIENT_CAPACITY beyond the maximum. */
+  /** Grows the file to hold `length` bytes. @throws AeronError INSUFFICIENT_CAPACITY above `MAX_CAPACITY`. */
   ensureCapacity(length: number): void {
     const { capacity } = this.#content;
     const newCapacity = this.capacityFor(length);
@@ -262,7 +268,7 @@ export class CatalogFile {
     this.#files.syncDirectory(this.#config.archiveDirectoryName);
   }
 
-  /** Forces the file to disk and closes it. */
+  /** Syncs the file and closes it. */
   close(): void {
     try {
       this.#syncContent();
@@ -317,14 +323,16 @@ export interface CatalogFilter {
   readonly sessionId?: number;
   /** A substring of the original channel. */
   readonly channelFragment?: string;
-  /** Selects by stream and owner, without reading the entry. */
+  /** A predicate on the stream id and the owner, which is evaluated without decoding the catalog entry. */
   readonly isVisible?: (recording: { readonly streamId: number; readonly owner: string | undefined }) => boolean;
 }
 
 type IndexedFields = Pick<RecordingDescriptor, 'recordingId' | 'streamId' | 'sessionId' | 'originalChannel'>;
 type IndexEntry = IndexedFields & { readonly owner: string | undefined };
 
-/** An index of the recordings, over all streams and by stream. All its lists are sorted by recording id. */
+/**
+ * An index of the recordings, with one list for all streams and one per stream. Each list is sorted by recording id.
+ */
 export class CatalogIndex {
   readonly #allRows: IndexEntry[] = [];
   readonly #byStream = new Map<number, IndexEntry[]>();
@@ -396,13 +404,13 @@ function matches(
 
 type WithId = Pick<IndexEntry, 'recordingId'>;
 
-/** The item with this id, in a list that is sorted by id. */
+/** Finds the item with this recording id, in a list that is sorted by recording id. */
 export function findById<Item extends WithId>(items: readonly Item[], recordingId: number): Item | undefined {
   const item = items[indexFrom(items, recordingId)];
   return item?.recordingId === recordingId ? item : undefined;
 }
 
-/** Index of the first item whose id is at least this one, in a list that is sorted by id. */
+/** Returns the index of the first item whose id is at least `recordingId`. The list must be sorted by id. */
 export function indexFrom(items: readonly WithId[], recordingId: number): number {
   let low = 0;
   let high = items.length;

@@ -32,7 +32,7 @@ export const CATALOG_HEADER_LENGTH = 32;
 export const ENTRY_HEADER_LENGTH = 32;
 /** The length of an entry is a multiple of this many bytes. */
 export const ENTRY_ALIGNMENT = 64;
-/** Up to version 2, the header and each entry took this many bytes, and the header did not state an alignment. */
+/** Up to catalog version 2, the header and each entry had this fixed length, and the header had no alignment field. */
 const OLD_ENTRY_LENGTH = 1024;
 /** The highest valid recording id; anything higher is corruption. It leaves headroom below MAX_SAFE_INTEGER. */
 export const MAX_RECORDING_ID: number = 2 ** 52;
@@ -45,13 +45,13 @@ export interface CatalogEntry {
   readonly offset: number;
   /** The length of the entry in bytes, including its header and padding. */
   readonly length: number;
-  /** Why the descriptor is invalid, which makes the recording unusable. */
+  /** Why the descriptor is invalid and the recording is unusable. Undefined if the descriptor is valid. */
   readonly problem: string | undefined;
   /** The value of `CatalogFile.changeCount` after the last change of this entry. */
   readonly changeCount?: number;
 }
 
-/** A part of a catalog that can't be used. */
+/** Describes a corrupt or invalid part of a catalog. */
 export interface CatalogProblem {
   /** The id of the affected recording. Undefined if the id was lost with the rest of the entry. */
   readonly recordingId: number | undefined;
@@ -61,7 +61,7 @@ export interface CatalogProblem {
 }
 
 export interface CatalogScan {
-  /** The entries in all states, sorted by recording id. */
+  /** All entries, whatever their recording state, sorted by recording id. */
   readonly entries: CatalogEntry[];
   readonly problems: readonly CatalogProblem[];
 }
@@ -89,7 +89,7 @@ export function writeEntry(content: AtomicBuffer, entry: CatalogEntry, descripto
   flyweight.wrapWithoutHeader(content, start).set(descriptor);
 }
 
-/** Copies the entry at `sourceOffset` to the location of `target`, which may be longer. */
+/** Copies the entry at `sourceOffset` to the location of `target`. The target may be longer than the source entry. */
 export function copyEntry(
   source: AtomicBuffer,
   sourceOffset: number,
@@ -161,8 +161,8 @@ function findProblems(entries: readonly CatalogEntry[]): CatalogProblem[] {
 }
 
 /**
- * Reports the bytes between two entries, and any nonzero bytes after the last entry. They are left over from entries
- * that were corrupted or never completed.
+ * Reports gaps between entries, and nonzero bytes after the last entry. Both are remains of entries that were corrupted
+ * or never completely written.
  */
 function findGaps(content: AtomicBuffer, start: number, entries: readonly CatalogEntry[]): CatalogProblem[] {
   const gaps: CatalogProblem[] = [];

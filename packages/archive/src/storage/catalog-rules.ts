@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The consequences of a change to a catalog entry. Pure functions. */
+/**
+ * Computes what a change to a catalog entry implies for its sync mode, recovery mark, epochs and known corruption. Pure
+ * functions.
+ */
 import { withFields } from '@aeron/core/internal';
 import { mergeSpans, spanOf } from '../checksum/frame-checksums.ts';
 import { ArchiveError } from '../common/archive-error.ts';
@@ -46,13 +49,13 @@ export function nextMark(
   if (oldStopPosition === NULL_POSITION || (boot === 0 && mark === undefined)) {
     return mark;
   }
-  // The recording becomes active. Data that a Java archive recorded earlier counts as durable, as Java assumes.
+  // The recording becomes active. Assume, as Java Aeron does, that data recorded earlier by a Java archive is durable.
   return { durablePosition: mark?.durablePosition ?? Math.max(startPosition, oldStopPosition), boot, generation: 0 };
 }
 
 /**
- * Returns the epoch spans after a change. Extending a recording closes its last epoch. Otherwise recovery would still
- * trust that epoch's sync marker, although a truncation may have removed its frames.
+ * Returns the epoch spans after a change. Extending a recording starts a new epoch. Otherwise recovery would still
+ * trust the previous epoch's sync marker, although a truncation may have removed that epoch's frames.
  */
 export function nextSpans(
   { spans, generation }: CommitRecord,
@@ -77,7 +80,7 @@ export function remainingCorruption(
   return corruption.end === 'intact' ? undefined : { ...corruption, position: startPosition };
 }
 
-/** Merges two corruption reports into one. The result has the earlier position, and the worse value of `end`. */
+/** Merges two corruption reports. The result has the earlier position, and the more severe `end` status. */
 export function mergeCorruption(previous: Corruption | undefined, reported: Corruption): Corruption {
   const first = previous !== undefined && previous.position <= reported.position ? previous : reported;
   return {

@@ -54,7 +54,7 @@ import { bootTag, type RecoveryMark, readRecoveryMark, writeRecoveryMark } from 
 
 const descriptorFlyweight = new RecordingDescriptorFlyweight();
 
-/** The number of DELETED entries at which it is worth rewriting the catalog. */
+/** The minimum number of DELETED entries before the catalog is compacted. */
 const MIN_DELETED_COUNT = 500;
 
 /** The offset of an entry that is not in the file yet. */
@@ -76,9 +76,12 @@ export interface CatalogDependencies {
   readonly files: Files;
   /** If given, each descriptor is stored with a checksum that this function computes. */
   readonly checksum?: Checksum | undefined;
-  /** Changes when the machine restarts. If given, recovery after a crash is exact; see recovery.ts. */
+  /**
+   * An id that changes when the machine restarts. It lets recovery tell a process crash from a power failure; see
+   * recovery.ts.
+   */
   readonly bootId?: string | undefined;
-  /** See `CatalogFile.initialiseHeader`. */
+  /** Whether the directory is known to be in this implementation's format. See `CatalogFile.initialiseHeader`. */
   readonly isOwnVersion?: boolean;
   readonly onResize?: OnCatalogResize;
 }
@@ -91,7 +94,7 @@ export class Catalog {
   readonly #file: CatalogFile;
   readonly #checksum: Checksum | undefined;
   readonly #boot: number;
-  /** The entries in all states, sorted by recording id. */
+  /** All entries, whatever their recording state, sorted by recording id. */
   #entries: CatalogEntry[];
   readonly #index = new CatalogIndex();
   /** The stop positions and stop timestamps that could not be written to the file, by recording id. */
@@ -114,7 +117,8 @@ export class Catalog {
       this.problems = problems;
       this.nextRecordingId = (entries.at(-1)?.recordingId ?? -1) + 1;
       if (problems.some(({ recordingId }) => recordingId === undefined)) {
-        // Rewrite the file without gaps, because Java Aeron stops reading at the first gap that corruption left.
+        // Rewrite the file without the gaps that corrupt entries left, because Java Aeron stops reading at the first
+        // gap.
         this.#rewrite(entries);
       }
       for (const entry of this.#entries) {
@@ -131,7 +135,7 @@ export class Catalog {
     return this.#entries;
   }
 
-  /** The id that the next recording will get. All lower ids are used up, even if their recordings are gone. */
+  /** The id that the next recording will get. Lower ids are never reused, even if their recordings were deleted. */
   get nextRecordingId(): number {
     return this.#file.header.nextRecordingId;
   }
@@ -151,7 +155,7 @@ export class Catalog {
     return this.#index.has(recordingId) ? this.describe(recordingId) : undefined;
   }
 
-  /** Like `find`, but it finds a recording in any state. */
+  /** Like `find`, but also finds recordings whose state is not VALID. */
   describe(recordingId: number): RecordingDescriptor | undefined {
     const entry = this.#entryOf(recordingId);
     return entry && this.#read(entry);
@@ -225,7 +229,10 @@ export class Catalog {
     return descriptor;
   }
 
-  /** Writes a recording's entry and commit record, which makes it protected. Replaces a missing or corrupt entry. */
+  /**
+   * Writes a recording's entry and commit record, which makes the recording protected. Replaces a missing or corrupt
+   * entry.
+   */
   putProtected(commitRecord: CommitRecord, sync: CatalogSync): void {
     const { descriptor, durablePosition } = commitRecord;
     this.nextRecordingId = descriptor.recordingId + 1;
@@ -240,8 +247,8 @@ export class Catalog {
   /**
    * Stops an active recording.
    *
-   * @throws Error of the file system. The recording counts as stopped nevertheless. Its stop position then reaches the
-   * file with the next update, or through the repair at the next start.
+   * @throws the file system's error. The recording is still stopped in memory. Its stop position is then written by the
+   *   next update, or by recovery at the next startup.
    */
   stop(recordingId: number, stopPosition: number, stopTimestamp: number): void {
     try {
@@ -273,7 +280,7 @@ export class Catalog {
 
   /**
    * Records that all data before `position` is durable. Recovery starts to scan for the recording's end at that
-   * position. Clients may be told the position once the catalog entry is durable too.
+   * position. Don't report the position to clients until the catalog entry is durable too.
    *
    * @param boot identifies the boot of the machine during which the data after `position` was written.
    */
@@ -288,9 +295,9 @@ export class Catalog {
     const commitRecord = this.commitRecords.get(recordingId);
     const mark = { durablePosition, boot, generation: commitRecord?.generation ?? 0 };
     if (!isActive && commitRecord !== undefined && durablePosition > commitRecord.durablePosition) {
-      // Write the position to the commit file too, because the recorder no longer does so after the stop. Otherwise a
-      // power failure could lose the position. Recovery would then mistake corrupt frames for unsynced ones, and
-      // truncate them.
+      // Write the position to the commit file too, because the recorder does not update that file once the recording
+      // has stopped. Otherwise a power failure could lose the position. Recovery would then mistake corrupt frames for
+      // unsynced ones, and truncate them.
       this.#write(entry, this.#read(entry), 'later', commitRecord, mark);
     } else {
       const apply = (content: AtomicBuffer): void => writeRecoveryMark(content, entry, mark);
@@ -314,7 +321,7 @@ export class Catalog {
     return this.#file.restore();
   }
 
-  /** Hides a recording that can't be used, until the catalog is opened again. */
+  /** Hides an unusable recording from clients until the catalog is opened again. */
   exclude(recordingId: number, problem: string): void {
     const entry = this.#entryOf(recordingId);
     if (entry !== undefined) {
@@ -340,7 +347,7 @@ export class Catalog {
     return removedCount;
   }
 
-  /** Forces the file to disk and closes it. */
+  /** Syncs the catalog file and closes it. */
   close(): void {
     this.#file.close();
   }
@@ -357,14 +364,17 @@ export class Catalog {
     return Object.assign(readEntry(this.#file.content, offset), this.#unwrittenStops.get(recordingId));
   }
 
-  /** Like `#read`, but it decodes no strings, because each checkpoint of a recording calls it. */
+  /**
+   * Reads only the start and stop positions. It avoids decoding strings, because it runs at each checkpoint of a
+   * recording.
+   */
   #positionsOf({ recordingId, offset }: CatalogEntry): { startPosition: number; stopPosition: number } {
     const fields = descriptorFlyweight.wrapWithoutHeader(this.#file.content, offset + ENTRY_HEADER_LENGTH);
     const stopPosition = this.#unwrittenStops.get(recordingId)?.stopPosition ?? fields.stopPosition;
     return { startPosition: fields.startPosition, stopPosition };
   }
 
-  /** Stores an entry that is new or has changed. */
+  /** Stores a new or changed entry in the in-memory list and index. */
   #put(entry: CatalogEntry): void {
     const { content } = this.#file;
     const { recordingId, offset, problem } = entry;
@@ -418,7 +428,7 @@ export class Catalog {
     }
   }
 
-  /** Writes these entries without gaps into a new file that replaces the old one. */
+  /** Replaces the catalog file with a new file that contains these entries without gaps. */
   #rewrite(entries: readonly CatalogEntry[]): void {
     const old = this.#file.content;
     const length = entries.reduce((sum, entry) => sum + entry.length, CATALOG_HEADER_LENGTH);

@@ -27,10 +27,11 @@ import type { RecordingDescriptor } from './recording-descriptor.ts';
 
 /** A disk writes this many bytes atomically. */
 export const SECTOR_LENGTH = 512;
-/** The offset of the first commit record: a new disk block, so that writing a sync marker never touches a record. */
+/**
+ * The offset of the first commit record. It starts a new disk block, so writing a sync marker never touches a record.
+ */
 export const COMMIT_RECORDS_OFFSET = 4096;
 
-/** A reused buffer for the JSON of a sync marker. */
 const shortBuffer = AtomicBuffer.allocate(128);
 const encoder = new TextEncoder();
 const POSITION_KEY = encoder.encode('{"position":');
@@ -39,28 +40,34 @@ const BOOT_KEY = encoder.encode(',"boot":');
 const [LINE_FEED, SPACE, MINUS, ZERO, CLOSING_BRACE] = [0x0a, 0x20, 0x2d, 0x30, 0x7d];
 
 /**
- * The position up to which the recorder has synced an active recording. The marker is written before any client learns
- * that position.
+ * The position up to which the recorder has synced an active recording. The marker is written before that position is
+ * reported to any client.
  */
 export interface SyncMarker {
   readonly position: number;
   readonly epoch: number;
-  /** See `bootTag`. */
+  /** Identifies the boot of the machine during which the marker was written. See `bootTag`. */
   readonly boot: number;
 }
 
-/** Acknowledged data that is not intact any more. */
+/** Describes acknowledged data that has become corrupt. */
 export interface Corruption {
   /** The position of the first frame that is known to be corrupt. */
   readonly position: number;
-  /** Whether the recording's end is affected. `unknown`: data beyond the stop position may have been acknowledged. */
+  /**
+   * Whether the end of the recording is corrupt too. `unknown`: acknowledged data may be missing after the stop
+   * position.
+   */
   readonly end: 'intact' | 'corrupt' | 'unknown';
   readonly reason: string;
 }
 
 /** A second copy of a recording's catalog entry, plus the fields for which the catalog has no space. */
 export interface CommitRecord {
-  /** The entry's version number. The version that starts or extends the recording becomes the new frames' epoch. */
+  /**
+   * The version number of the entry. When the recording starts or is extended, this number becomes the epoch of the new
+   * frames.
+   */
   readonly generation: number;
   readonly descriptor: RecordingDescriptor;
   readonly durablePosition: number;
@@ -116,7 +123,7 @@ export function commitFilePath(directory: string, recordingId: number): string {
   return `${directory}/${recordingId}.commit`;
 }
 
-/** The recordings that have a commit file. */
+/** Returns the ids of the recordings that have a commit file. */
 export function listCommitFiles(files: Files, directory: string): number[] {
   return files
     .list(directory)
@@ -124,7 +131,7 @@ export function listCommitFiles(files: Files, directory: string): number[] {
     .map((name) => Number.parseInt(name, 10));
 }
 
-/** Encodes a commit record as one line. A leading line break separates it from any torn line before it. */
+/** Encodes a commit record as one line. A leading line break separates it from a partially written line before it. */
 export function encodeCommitRecord(record: CommitRecord): Uint8Array {
   const json = JSON.stringify(RECORD_CODEC.encode(record), (_key, each) =>
     typeof each === 'bigint' ? { bigint: String(each) } : each,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Changes of commit records while an archive runs. */
+/** The updates that a running archive makes to commit records. */
 import { mergeSpans, spanOf } from '../checksum/frame-checksums.ts';
 import type { Catalog } from './catalog.ts';
 import { mergeCorruption } from './catalog-rules.ts';
@@ -18,15 +18,17 @@ export function beginEpoch(
   const record = commitRecordOf(catalog, descriptor);
   const spans = mergeSpans(record.spans, position, [spanOf(position, record.generation + 1)]);
   if (hasUnprotectedFrames(catalog, descriptor, position)) {
-    // The recording already has frames without checksums, and only the commit file says so. The commit file must
-    // therefore reach the disk before the catalog marks the recording as protected.
+    // The recording already has frames without checksums, and only the commit file records which ones. That file must
+    // therefore be durable before the catalog marks the recording as protected.
     catalog.commitRecords.store({ ...record, spans, generation: 1 });
   }
   catalog.putProtected({ ...record, spans }, 'later');
   return { epoch: record.generation + 1, spans };
 }
 
-/** Whether a recording has data before `position`, but no commit file. `beginEpoch` then blocks for two syncs. */
+/**
+ * Whether a recording has data before `position`, but no commit file. If so, `beginEpoch` blocks for two file syncs.
+ */
 export function hasUnprotectedFrames(catalog: Catalog, descriptor: RecordingDescriptor, position: number): boolean {
   return commitRecordOf(catalog, descriptor).generation === 0 && position > descriptor.startPosition;
 }
@@ -42,9 +44,9 @@ export function markCorrupt(catalog: Catalog, descriptor: RecordingDescriptor, c
 }
 
 /**
- * Adds the epochs of `source` to the commit record of `destination`. The segments of `source` are about to be moved
- * there, and their frames must still pass verification. No segment may move until `Catalog.pollDurable` has returned
- * true.
+ * Adds the epochs of `source` to the commit record of `destination`. The segments of `source` are about to be moved to
+ * `destination`, and their frames must still pass verification. No segment may move until `Catalog.pollDurable` has
+ * returned true.
  */
 export function adoptEpochs(catalog: Catalog, source: RecordingDescriptor, destination: RecordingDescriptor): void {
   const [from, to] = [commitRecordOf(catalog, source), commitRecordOf(catalog, destination)];

@@ -18,7 +18,7 @@ export class CommitRecords {
   readonly #files: Files;
   readonly #directory: string;
   readonly #records = new Map<number, CommitRecord>();
-  /** Records that were appended, and whose sync has not failed. */
+  /** The records that were appended to their commit file. A record is removed from this set if its sync fails. */
   readonly #writtenRecords = new WeakSet<CommitRecord>();
   readonly #durableRecords = new WeakSet<CommitRecord>();
   readonly #syncs = new WeakMap<CommitRecord, readonly FileSync[]>();
@@ -36,15 +36,15 @@ export class CommitRecords {
     return this.#records.get(recordingId);
   }
 
-  /** Adds a record that was read from its file. */
+  /** Adds a record to the in-memory map, and treats it as durable. Does not write the commit file. */
   load(record: CommitRecord): void {
     this.#records.set(record.descriptor.recordingId, record);
     this.#durableRecords.add(record);
   }
 
   /**
-   * Updates a commit record after a catalog change. Write errors are ignored, since the catalog change remains in
-   * effect anyway.
+   * Updates a commit record after a catalog change. Ignores write errors, because the catalog change has already taken
+   * effect.
    */
   put(record: CommitRecord, waitsForDisk: boolean): void {
     const { recordingId, state } = record.descriptor;
@@ -57,7 +57,7 @@ export class CommitRecords {
         // seem to have lost its commit file.
         this.#records.delete(recordingId);
       } else if (waitsForDisk) {
-        // The catalog has just synced the directory.
+        // An existing commit file needs no directory sync, because the catalog has just synced the directory.
         this.store(record, this.#files.kind(commitFilePath(this.#directory, recordingId)) === 'file');
       } else {
         this.#append(record);
@@ -105,7 +105,9 @@ export class CommitRecords {
     return syncs.every(({ state }) => state === 'done');
   }
 
-  /** Rewrites the current record if the commit file is missing it. @returns true only if an earlier write was lost. */
+  /**
+   * Appends the current record if it is missing from the commit file. @returns true only if it had been written before.
+   */
   restoreFile(recordingId: number): boolean {
     const record = this.get(recordingId);
     const storedRecord = record && readCommitFile(this.#files, this.#directory, recordingId).record;
@@ -148,7 +150,10 @@ export class CommitRecords {
   }
 }
 
-/** Builds a new commit file. It starts with a sync marker, so that recovery can treat a missing one as data loss. */
+/**
+ * Builds the content of a new commit file. It always has a sync marker, so recovery can treat a missing marker as data
+ * loss.
+ */
 function newFile(line: Uint8Array): Uint8Array {
   const head = putSyncMarker(new Uint8Array(COMMIT_RECORDS_OFFSET), { position: 0, epoch: 0, boot: 0 });
   return Buffer.concat([head, line]);

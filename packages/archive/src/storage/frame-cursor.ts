@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Walks the frames of a recording through its segment files, in order. The walk stops at the end of the data, or at
- * bytes that are not the expected frame. Recovery, verification and dumps use it. Replays read whole blocks instead.
+ * Iterates over the frames of a recording, across its segment files. The iteration stops at the end of the data, or at
+ * bytes that are not the expected frame. Recovery, verification and dumps use this cursor. Replays don't: they read
+ * large blocks.
  */
 import {
   alignFrame,
@@ -16,7 +17,7 @@ import type { RecordingDescriptor } from './recording-descriptor.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { SegmentReader } from './segment-store.ts';
 
-/** A write can be interrupted only between pages of this many bytes. */
+/** The page size in bytes. An interrupted write always ends at a page boundary. */
 export const PAGE_LENGTH = 4096;
 
 const READ_LENGTH = 1024 * 1024;
@@ -32,27 +33,33 @@ export type FrameInfo = Pick<
  * `buffer` holds as much of the frame as was written. For a padding frame, it holds only the header.
  */
 export class FrameCursor {
-  /** Stream position of the frame, or where the walk has ended. */
+  /** The stream position of the current frame, or the position at which the iteration ended. */
   position: number;
   /** The length of the frame in bytes, including its header, and not aligned. */
   frameLength = 0;
   isPadding = false;
-  /** Whether the whole frame reached the file. Undefined if the file system does not report holes reliably. */
+  /**
+   * Whether the frame was completely written. Undefined if the file system does not reliably report sparse file holes.
+   */
   isWritten: boolean | undefined;
-  /** The reason why the walk ended, if it found data that is not a frame of this recording. */
+  /** Why the iteration ended. Set only if the cursor found data that is not a frame of this recording. */
   problem: string | undefined;
   readonly buffer: AtomicBuffer;
   /** Offset of the frame in the buffer. */
   offset = 0;
-  /** Whether frames are read in bulk. If false, the walk is slow, but reaches every frame before a bad sector. */
+  /**
+   * Whether frames are read in bulk. If false, reading is slow, but it reaches every frame that precedes a bad sector.
+   */
   readsAhead = true;
   /**
-   * Set this if the recording may grow during the walk: the cursor then queries the next hole before each read.
-   * Otherwise the cursor lists a segment's holes once, before reading. That is safer, because on ext4 a read can make a
-   * lost page look written.
+   * Set this if the recording may grow during the iteration: the cursor then queries the next sparse file hole before
+   * each read. Otherwise the cursor lists a segment's holes once, before reading. Listing is safer, because on ext4 a
+   * read can make a lost page look written.
    */
   mayGrow = false;
-  /** Set this after a power failure. `isWritten` is then true only if the file system's holes are exact. */
+  /**
+   * Set this after a power failure. `isWritten` is then true only if the file system reports sparse file holes exactly.
+   */
   needsExactHoles = false;
   readonly #info: FrameInfo;
   readonly #verifier: FrameVerifier;
@@ -64,7 +71,7 @@ export class FrameCursor {
   #reportsHoles = false;
   #trustsHoles = false;
 
-  /** Starts at the frame at `position`. Pass a `buffer` from `createFrameBuffer` to reuse it across walks. */
+  /** Starts at the frame at `position`. Pass a `buffer` from `createFrameBuffer` to reuse it across cursors. */
   constructor(store: SegmentStore, info: FrameInfo, position: number, buffer: AtomicBuffer = createFrameBuffer()) {
     this.buffer = buffer;
     this.#info = info;
@@ -84,7 +91,7 @@ export class FrameCursor {
     return this.position - segmentBasePosition(this.#info, this.position);
   }
 
-  /** Moves to the next frame. @returns false at the end; see `problem`. */
+  /** Moves to the next frame. @returns false at the end of the data, or at an invalid frame, which sets `problem`. */
   next(): boolean {
     this.position = this.#nextPosition;
     this.frameLength = this.#load(DATA_HEADER_BLOCK_LENGTH) ? this.buffer.getInt32(this.offset) : 0;
@@ -104,7 +111,8 @@ export class FrameCursor {
 
   /**
    * Whether the frame has an all-zero page after its first page, which indicates a lost write. If the file system
-   * reports holes, only whole pages can be lost, so the rest of the frame's last page must be zero too.
+   * reports holes, only whole pages can be lost. The frame's last page then counts as lost only if the bytes after the
+   * frame are zero too.
    */
   hasZeroPage(): boolean {
     const firstPage = PAGE_LENGTH - (this.fileOffset % PAGE_LENGTH);
@@ -123,7 +131,9 @@ export class FrameCursor {
     this.#reader.close();
   }
 
-  /** Makes sure that the buffer holds `length` bytes from the position. @returns false if they were never written. */
+  /**
+   * Ensures that the buffer holds `length` bytes from the current position. @returns false if they were never written.
+   */
   #load(length: number): boolean {
     const skipped = this.position - this.#bufferPosition;
     if (skipped < 0 || skipped + length > this.#bufferLength) {

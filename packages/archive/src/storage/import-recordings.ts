@@ -42,8 +42,8 @@ export function* importRecordings(
       catalog.putProtected(record, 'always');
       // Store the commit record again, because `store` throws if the write fails, and `putProtected` does not.
       catalog.commitRecords.store(catalog.commitRecords.get(descriptor.recordingId) ?? record);
-      // The catalog entry is written before the segments. After a power failure, only the entry tells which recording
-      // the segment files belong to.
+      // Write the segments after the catalog entry, so that a power failure can't leave segment files without an entry
+      // that describes them.
       yield* writeSegments(new SegmentStore(files, directory), descriptor, frames);
     }
   } finally {

@@ -2,12 +2,11 @@
 /**
  * Decides what remains of a recording after a crash, from the facts that recording-end.ts has gathered. It touches no
  * file. The first matching rule of `END_ROWS` decides where the recording ends. For a protected recording, each
- * matching rule of `CORRUPTION_ROWS` adds to the recorded corruption. See
- * docs/internals/archive.md#repair-at-startup.
+ * matching rule of `CORRUPTION_ROWS` adds to the recorded corruption. See docs/internals/archive.md#repair-at-startup.
  *
- * Everything before the durable position was synced, so each fault there is corruption. A fault after that position
- * counts as a harmless torn tail only if it looks like an unfinished write. Any other fault is corruption too, because
- * the stored sync marker may be older than the last commit.
+ * Everything before the durable position was synced, so each fault there is corruption. A fault after that position is
+ * harmless only if it looks like an unfinished write (a torn tail). Any other fault is corruption too, because the
+ * stored sync marker may be older than the last commit.
  */
 import { assert } from '@aeron/core/internal';
 import { segmentBasePosition } from '../common/segment-files.ts';
@@ -18,9 +17,11 @@ import type { CommonInfo, ProtectedInfo, RecordingInspection, UnprotectedInfo } 
 import { FAILED_SYNC_BOOT, UNKNOWN_BOOT } from './recovery-mark.ts';
 import type { VerifiedRange } from './verify-frames.ts';
 
-/** The largest unsynced tail that recovery rewrites and syncs. A larger one is synced later, unless a sync failed. */
+/**
+ * The most unsynced data that recovery rewrites and syncs at startup. More is synced later, unless a sync has failed.
+ */
 const MAX_REWRITTEN_LENGTH = 128 * 1024 * 1024;
-/** The generation of a new recording whose commit file was restored from the catalog. */
+/** The `generation` that a new recording has after its commit file was restored from the catalog. */
 const RESTORED_FIRST_GENERATION = 2;
 
 const wasActive = ({ descriptor }: CommonInfo): boolean => descriptor.stopPosition === NULL_POSITION;
@@ -28,7 +29,7 @@ const wasActive = ({ descriptor }: CommonInfo): boolean => descriptor.stopPositi
 /** The rules for where a recording ends. Each returns the stop position, or undefined if it does not apply. */
 const END_ROWS = {
   ACTIVE: (info) => (wasActive(info) ? info.intactPosition : undefined),
-  // The catalog reached the disk before the last frames did.
+  // The stop position in the catalog reached the disk, but the last frames did not.
   TAIL_LOST: (info) => {
     const isShort = info.intactPosition < info.descriptor.stopPosition;
     return isShort && info.mayHaveMissingBlocks && (!info.isProtected || info.isTailTorn)
@@ -38,7 +39,9 @@ const END_ROWS = {
   STOPPED: ({ descriptor }) => descriptor.stopPosition,
 } satisfies Record<string, (info: RecordingInspection) => number | undefined>;
 
-/** Each rule detects one kind of corruption. At equal positions, the earlier rule supplies the reason. */
+/**
+ * Each rule detects one kind of corruption. If two find it at the same position, the first rule's reason is reported.
+ */
 const CORRUPTION_ROWS = {
   FILES_OUTDATED: ({ laterFramePosition: position }) =>
     position === undefined
@@ -64,7 +67,9 @@ interface RecordingEndState {
 }
 
 export interface UnprotectedPlan extends RecordingEndState {
-  /** The data from here to the stop position is rewritten and synced, because a killed archive did not sync it. */
+  /**
+   * The position from which data is rewritten and synced, up to the stop position. The killed archive never synced it.
+   */
   readonly rewritePosition: number | undefined;
   /** Whether the catalog may record, after the repair, that the whole recording is durable. */
   readonly isDurable: boolean;
@@ -85,8 +90,8 @@ export function planUnprotectedRepair(info: UnprotectedInfo): UnprotectedPlan {
   const { descriptor, mark, mayHaveMissingBlocks, lastSegmentPosition } = info;
   const end = decideEnd(info);
   const { stopPosition } = end;
-  // Assert that synced data is kept, but only if the machine may have crashed. After a process crash the scan covers
-  // the whole last segment, and deliberately truncates at corruption even in synced data.
+  // Assert that synced data is kept, but only if the machine may have crashed. If only the process crashed, recovery
+  // scans the whole last segment and deliberately truncates at any corruption, even in synced data.
   if (mark !== undefined && mayHaveMissingBlocks) {
     assertNoDataLoss(info, end, mark.durablePosition);
   }
@@ -157,8 +162,7 @@ function planSync({ descriptor, mark, boot }: UnprotectedInfo, stopPosition: num
 
 function isCommitFileLost(info: ProtectedInfo): boolean {
   const { descriptor, generation, syncMarker, commitFileGeneration, lastAcked, tail } = info;
-  // After a crash, a new recording may have no commit file on the disk yet. That is no loss, because then no frame was
-  // written either.
+  // After a crash, a new recording may have no commit file yet. Nothing is lost, because it has no frames either.
   const hadCommitFile = generation > RESTORED_FIRST_GENERATION || tail.position > descriptor.startPosition;
   return (
     syncMarker === 'corrupt' ||

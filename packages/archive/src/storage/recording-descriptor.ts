@@ -4,9 +4,9 @@
 import { FRAME_ALIGNMENT, isTermLength, MAX_UDP_PAYLOAD_LENGTH } from '@aeron/codecs/internal';
 import type { RecordingDescriptorFields, RecordingState } from '@aeron/codecs/internal-archive';
 
-/** Stop position of a recording that is active. */
+/** The `stopPosition` value of an active recording. */
 export const NULL_POSITION = -1;
-/** Stop timestamp of a recording that is active. */
+/** The `stopTimestamp` value of an active recording. */
 export const NULL_TIMESTAMP = -1;
 
 /** A snapshot of a catalog entry. Later changes to the recording don't affect it. */
@@ -19,9 +19,9 @@ export interface RecordingDescriptor extends RecordingDescriptorFields {
 type OptionalFields = 'controlSessionId' | 'correlationId' | 'recordingId' | 'stopPosition' | 'stopTimestamp';
 
 export interface NewRecording extends Omit<RecordingDescriptorFields, OptionalFields> {
-  /** If this is left out, the recording is active. */
+  /** Omitted for an active recording. */
   readonly stopPosition?: number;
-  /** Milliseconds since the Unix epoch. Left out if the recording is active. */
+  /** Milliseconds since the Unix epoch. Omitted for an active recording. */
   readonly stopTimestamp?: number;
 }
 

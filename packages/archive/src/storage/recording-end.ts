@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gathers the details about the end of a recording after a restart. It only reads: plan-repair.ts decides, and
- * recovery.ts acts.
+ * Inspects the end of a recording after a restart. This file only reads. plan-repair.ts decides on the repair, and
+ * recovery.ts applies it.
  */
 
 import { alignFrame } from '@aeron/codecs/internal';
@@ -17,7 +17,7 @@ import { FAILED_SYNC_BOOT, type RecoveryMark } from './recovery-mark.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 
-/** How many epochs beyond the last known epoch recovery tries when it verifies a frame. */
+/** When recovery verifies a frame's checksum, it also tries this many epochs after the last known one. */
 export const LATER_EPOCHS = 4096;
 
 let frameBuffer: AtomicBuffer | undefined;
@@ -33,7 +33,7 @@ export interface CommonInfo {
 export interface UnprotectedInfo extends CommonInfo {
   readonly isProtected: false;
   readonly mark: RecoveryMark | undefined;
-  /** The current boot of the machine; see `bootTag`. */
+  /** Identifies the current boot of the machine; see `bootTag`. */
   readonly boot: number;
   readonly lastSegmentPosition: number;
   /** The reason why the frame at `intactPosition` can't be used, if there is a frame. */
@@ -47,7 +47,7 @@ export interface RestartInfo extends Pick<CommonInfo, 'mayHaveMissingBlocks'> {
   readonly syncMarker: 'intact' | 'blank' | 'corrupt';
   /** The generation in the commit file before it was restored. */
   readonly commitFileGeneration: number;
-  /** See `FoundCommitFile`. */
+  /** The losing copy of the entry, if the catalog and the commit file disagreed. See `FoundCommitFile`. */
   readonly superseded: RecordingDescriptor | undefined;
 }
 
@@ -57,7 +57,7 @@ export interface ProtectedInfo extends CommonInfo, RestartInfo, Omit<CommitRecor
   readonly lastAcked: VerifiedRange | undefined;
   /** The result of verifying the frames from the durable position on. */
   readonly tail: VerifiedRange;
-  /** Whether an unfinished write explains the fault at which the tail ends. */
+  /** Whether the fault at which `tail` ends looks like an unfinished write, rather than corruption. */
   readonly isTailTorn: boolean;
   /** The position of a frame found beyond the recorded end. It shows that the catalog and commit file are outdated. */
   readonly laterFramePosition: number | undefined;
@@ -81,8 +81,8 @@ export function inspectUnprotected(
     (mayHaveMissingBlocks && mark.durablePosition < descriptor.stopPosition)
   ) {
     const from = mayHaveMissingBlocks ? mark.durablePosition : lastSegmentPosition;
-    // Drop the page cache, because an earlier read, such as by a backup, would make lost pages look written. Keep the
-    // cache after a failed sync, because it may then hold the only copy of the data.
+    // Drop the page cache, because pages that an earlier reader (such as a backup) has cached would look written even
+    // if they were lost. Keep the cache after a failed sync, because it may then hold the only copy of the data.
     if (mayHaveMissingBlocks && mark.boot !== FAILED_SYNC_BOOT) {
       store.dropCache(descriptor, Math.max(descriptor.startPosition, from));
     }
@@ -102,9 +102,9 @@ export function inspectProtected(store: SegmentStore, record: CommitRecord, rest
   const isTailTorn = mayBeTorn && tail.problem !== undefined && isTorn(store, record, tail);
   const endPosition = wasActive || isTailTorn ? tail.position : descriptor.stopPosition;
   // Look for a frame after the end of the recording. Normally only a frame with an unknown, later epoch counts, because
-  // a frame with a known epoch is left over from a truncation. There is one exception: the catalog and the commit file
-  // disagreed about the entry, and the superseded copy reaches past this end. That copy may be the newer one, so a
-  // frame of any epoch may have been acknowledged.
+  // a frame with a known epoch is left over from a truncation. The exception is when the catalog and the commit file
+  // disagreed, and the losing copy of the entry ends later. That copy may in fact be the newer one, so a frame of any
+  // epoch may have been acknowledged.
   const supersededStop = restart.superseded?.stopPosition ?? endPosition;
   const minEpoch = supersededStop === NULL_POSITION || supersededStop > endPosition ? 1 : generation + 1;
   const hasLaterFrame = hasEpoch(store, record, endPosition, minEpoch, generation + LATER_EPOCHS);
@@ -176,17 +176,17 @@ export interface IntactEnd {
 }
 
 /**
- * Walks the frames of a recording without protection up to the first incomplete frame. The file system usually reports
- * which blocks were never written. If it does not, a frame with a page of zeros counts as incomplete. If the frames
- * have checksums, the checksum decides instead of the zeros.
+ * Scans the frames of an unprotected recording up to the first incomplete frame. The file system usually reports which
+ * blocks were never written (holes). If it does not, a frame counts as incomplete if its checksum is wrong or, without
+ * checksums, if it contains a page of zeros.
  *
- * @param from the position at which the walk begins, unless the recording starts later.
- * @param mayHaveMissingBlocks true after a power failure, when any frame may be incomplete. After a kill, only the last
- * frame may.
+ * @param from the position at which the scan begins, unless the recording starts later.
+ * @param mayHaveMissingBlocks true after a power failure, when any frame may be incomplete. After a process kill, only
+ *   the last frame can be incomplete.
  * @param checksum the checksum with which the frames were recorded, if any.
- * @param mayBeAcknowledged whether clients may have learned that these frames are durable. Reported holes are then
- * trusted even if they are not exact, because a message that consists of zeros must not be lost.
- * @returns the end of the intact frames, and in `frameEnd` the end of the last frame that was examined.
+ * @param mayBeAcknowledged whether clients may have been told that these frames are durable. If so, even an inexact
+ *   report of holes is trusted, because a message that consists of zeros must not be lost.
+ * @returns the end of the intact frames. `frameEnd` is the end of the last frame that was examined.
  */
 export function findIntactEnd(
   store: SegmentStore,

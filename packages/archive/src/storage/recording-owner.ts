@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The owner of a recording is stored as the last word of its source identity, which Java Aeron only copies and
- * displays. It is thus written with the catalog entry, and survives any change by either implementation. See
+ * The owner of a recording is appended to its `sourceIdentity` field, which Java Aeron only copies and displays. So the
+ * owner is part of the catalog entry, and neither this archive nor Java Aeron's can lose it. See
  * docs/internals/archive.md#permissions.
  */
 

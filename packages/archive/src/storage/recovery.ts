@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Repairs recordings when an archive starts after a crash: finds the last whole frame, and removes what follows it.
+ * Repairs recordings when an archive starts after a crash: finds the last complete frame, and removes what follows it.
  * Then each recording is a clean prefix of its stream, and holds at least what was acknowledged as durable.
  *
  * - The archive was killed, the machine kept running: everything that was written is there. Only the last write may be
@@ -71,10 +71,10 @@ export function recoverRecordings(catalog: Catalog, dependencies: RecoveryDepend
   const { archiveDirectoryName } = dependencies.config;
   const names = dependencies.files.list(archiveDirectoryName);
   for (const name of names.filter((each) => each.endsWith(PREPARED_SEGMENT_SUFFIX))) {
-    dependencies.files.deleteFile(`${archiveDirectoryName}/${name}`); // a prepared segment has never held any data
+    dependencies.files.deleteFile(`${archiveDirectoryName}/${name}`); // a preallocated segment file never holds data
   }
   const segments = listSegments(names);
-  // A catalog that was not synced may have lost recordings whose segment files exist. Their ids must not be reused.
+  // If the catalog was not synced, it may lack recordings whose segment files exist. Do not reuse their ids.
   catalog.nextRecordingId = [...segments.keys()].reduce((highest, id) => Math.max(highest, id), -1) + 1;
   const recovery = new Recovery(catalog, dependencies);
   const repairs = [...catalog.matching()].flatMap(
@@ -172,7 +172,8 @@ class Recovery {
       position: corruption?.position ?? stopPosition,
       corruption: corruption?.reason,
     });
-    // Find the end of the intact unsynced data. `corruption` gives only the first fault, and there may be another.
+    // Find where the intact unsynced data ends. `corruption` cannot tell, because it is only the first fault in the
+    // recording.
     const intactEnd =
       corruption === undefined
         ? stopPosition
@@ -197,16 +198,16 @@ class Recovery {
       this.#catalog.putProtected(stopped, 'always');
       return;
     }
-    // If the end is unknown, the recording may have used later epochs than its files list. Skip the generation ahead,
-    // so that no epoch is reused. The corruption is stored before the stop, because the next start might not find the
-    // corruption again in a stopped recording.
+    // If the end is unknown, the recording may have used later epochs than its files list. Advance the generation past
+    // them, so that no epoch is reused. Store the corruption before the stop position, because the next startup might
+    // not detect it again once the recording is stopped.
     const generation = record.generation + (corruption.end === 'unknown' ? LATER_EPOCHS : 0);
     const corrupt = { ...stopped, generation, corruption: mergeCorruption(record.corruption, corruption) };
     this.#catalog.commitRecords.store({ ...corrupt, generation: generation + 1 });
     this.#catalog.putProtected(corrupt, 'always');
   }
 
-  /** In strict mode, rejects the repair of a corrupt or truncated recording. Call it before any change. */
+  /** In strict mode, throws if the recording is corrupt or is missing data at its end. Call it before any change. */
   #checkTruncation({ recordingId, stopPosition }: RecordingDescriptor, { position, corruption }: IntactEnd): void {
     if (this.#dependencies.isStrict && (corruption !== undefined || position < stopPosition)) {
       const details = withFields`recordingId=${recordingId} position=${position}: ${corruption ?? 'data at the end of the recording is missing'}`;
@@ -218,8 +219,8 @@ class Recovery {
 
   /**
    * Removes the data after the end of a recording, so that neither this archive nor Java's ever reads it as frames. If
-   * the recording had already stopped, whole segments after its end are renamed instead of deleted. The stop position
-   * may come from an old copy of the catalog, and those segments would then still be needed.
+   * the recording had already stopped, later segment files are renamed instead of deleted. They would still be needed
+   * if the stop position came from an old copy of the catalog.
    *
    * @returns whether there was any such data.
    */

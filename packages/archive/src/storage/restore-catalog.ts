@@ -18,15 +18,17 @@ import type { SegmentStore } from './segment-store.ts';
 import { isResourceExhausted, READ_ATTEMPTS, termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
 
 /**
- * The fields that an extension changes. At least two of them must differ to prove an extension, since a single
- * difference could be a bit flip.
+ * The fields that change when a recording is extended. At least two must differ to prove that it was extended, since a
+ * single difference could be a bit flip.
  */
 const EXTENSION_FIELDS = ['controlSessionId', 'correlationId', 'sessionId', 'stopTimestamp'] as const;
 const CHANNEL_FIELDS = ['strippedChannel', 'originalChannel'] as const;
 
-/** A commit file as it was found, before it was restored. */
+/** The content of a commit file at startup, before any restore. */
 export interface FoundCommitFile extends CommitFileContent {
-  /** If the catalog and the commit file are intact but describe different extensions: the copy that was not chosen. */
+  /**
+   * The losing copy of the entry. Set if both copies are intact, but come from different extensions of the recording.
+   */
   readonly superseded?: RecordingDescriptor | undefined;
 }
 
@@ -80,9 +82,9 @@ function hasSameOrigin(entry: RecordingDescriptor, other: RecordingDescriptor): 
 }
 
 /**
- * Returns the lower-generation copy of the entry if the catalog and the commit file describe different extensions. That
- * copy is not used, but may still be the newer one. Ids and generations restart in an empty directory, so a file from
- * before the loss of a disk can have the higher generation.
+ * If the catalog and the commit file describe different extensions of a recording, returns the copy with the lower
+ * generation. That copy is not used, but may still be the newer one: ids and generations restart in an empty directory,
+ * so a file from before a disk loss can have the higher generation.
  */
 function supersededCopy(
   catalog: Catalog,
@@ -97,7 +99,7 @@ function supersededCopy(
   return mark.generation > record.generation ? record.descriptor : entry;
 }
 
-/** Returns the commit record, with its durable position raised to the sync marker of the same epoch. */
+/** Returns the commit record, with its durable position raised to the sync marker's position if their epochs match. */
 function ackedRecord({ record, syncMarker }: CommitFileContent): CommitRecord | undefined {
   const isActive = record?.descriptor.stopPosition === NULL_POSITION;
   return isActive && syncMarker !== undefined && syncMarker.epoch === record.spans.at(-1)?.maxEpoch
@@ -134,15 +136,16 @@ function restoreEntry(
     record.durablePosition > record.descriptor.startPosition &&
     !store.list().has(recordingId)
   ) {
-    return invalidateRecording(catalog, recordingId, entry); // purged and compacted by Java Aeron
+    // Java Aeron has purged the recording and compacted the catalog
+    return invalidateRecording(catalog, recordingId, entry);
   }
   catalog.putProtected(isIntact || entry === undefined ? record : withExternalChanges(store, record, entry), 'always');
   return 'restored a catalog entry that was stale, corrupt, or changed by another implementation';
 }
 
 /**
- * Rebuilds a commit record from the catalog entry. The start of a lost epoch is unknown, so each frame may have any of
- * the lost epochs.
+ * Rebuilds a commit record from the catalog entry. The catalog does not store where epochs start, so the record accepts
+ * any of the lost epochs for each frame.
  */
 function recordFromCatalog(
   descriptor: RecordingDescriptor,
@@ -190,15 +193,15 @@ function invalidateRecording(
  * epochs. Without that list, truncated frames in an old copy of a segment would pass as valid. See
  * docs/internals/archive.md#protected-recordings.
  *
- * A record that was restored from the catalog accepts many epochs at each position. The result accepts only the epoch
- * of the frame that is there now. This reads the whole recording. An ordinary crash loses no epoch, and then only the
- * last term is read.
+ * A record that was restored from the catalog accepts many epochs at each position. The returned record accepts only
+ * the epoch of the frame that is there now. Building it reads the whole recording. After an ordinary crash no epoch is
+ * lost, and only the last term is read.
  *
  * @param knownGeneration the generation in the commit file as it was found; 0 if the file was lost.
  * @returns the record unchanged if the files can't be read. The recovery, a replay or the scrub then reports the error.
  */
 function rebuildEpochs(store: SegmentStore, record: CommitRecord, knownGeneration: number): CommitRecord {
-  // Retry read errors now: the next startup will find a current commit file and skip this step.
+  // Retry after a read error now, because the next startup will find an up-to-date commit file and skip this step.
   for (let attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
     try {
       return hasLaterEpoch(store, record, knownGeneration) ? { ...record, spans: readSpans(store, record) } : record;
@@ -219,8 +222,8 @@ function hasLaterEpoch(store: SegmentStore, record: CommitRecord, epoch: number)
 
 function readSpans(store: SegmentStore, record: CommitRecord): readonly EpochSpan[] {
   let { spans } = record;
-  // An old commit file may describe frames that were replaced by longer ones. Its spans can then begin inside a frame,
-  // so each scan continues where the last one ended.
+  // An old commit file may describe frames that were since replaced by longer ones, so its epoch spans can begin inside
+  // a frame. Each scan therefore continues where the last one ended.
   let position = record.descriptor.startPosition;
   for (const [index, span] of record.spans.entries()) {
     const to = Math.min(record.spans[index + 1]?.position ?? Number.POSITIVE_INFINITY, endPositionOf(record));

@@ -8,7 +8,7 @@
 import { segmentBasePosition } from '../common/segment-files.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 
-/** How much data an archive keeps. A limit that is left out does not apply. */
+/** How much data an archive keeps. An omitted limit does not apply. */
 export interface RetentionLimits {
   /** Data that was last written more than this many ms ago is deleted. */
   readonly maxAgeMs?: number | undefined;
@@ -26,7 +26,7 @@ export interface RetainedSegment {
 
 export interface RetainedRecording {
   readonly descriptor: RecordingDescriptor;
-  /** Lowest position first. */
+  /** Sorted by ascending position. */
   readonly segments: readonly RetainedSegment[];
 }
 
@@ -76,11 +76,11 @@ export function planRetention(
   const dropped = new Set(excessRecordings(recordings, limits.maxCount));
   const parts = recordings.flatMap(deletableParts).sort((a, b) => a.modifiedMs - b.modifiedMs || a.index - b.index);
   let remainingBytes = parts.reduce((sum, { recording, length }) => sum + (dropped.has(recording) ? 0 : length), 0);
-  /** The number of segments that each recording loses. */
+  /** The number of segments to delete from each recording. */
   const deletions = new Map<RetainedRecording, number>();
   for (const { recording, index, modifiedMs, length } of parts) {
     const isDue = nowMs - modifiedMs > maxAgeMs || remainingBytes > maxBytes;
-    // A recording loses segments only from its start, without gaps.
+    // Segments are deleted only from the start of a recording, so that no gap appears.
     const isNext = (deletions.get(recording) ?? 0) === index;
     const isNeeded = isActive(recording) && index === recording.segments.length - 1;
     if (isDue && isNext && !isNeeded && !dropped.has(recording)) {
@@ -95,8 +95,8 @@ export function planRetention(
 }
 
 /**
- * The oldest stopped recordings in excess of `maxCount`. They are ordered by the write times of their segments, which
- * are robust against wall-clock jumps.
+ * The oldest stopped recordings in excess of `maxCount`. Their age is taken from the write time of their last segment,
+ * which is robust against wall-clock jumps.
  */
 function excessRecordings(recordings: readonly RetainedRecording[], maxCount = recordings.length): RetainedRecording[] {
   const excess = Math.max(0, recordings.length - maxCount);

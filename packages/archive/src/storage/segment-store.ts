@@ -61,7 +61,7 @@ export class SegmentStore {
     );
   }
 
-  /** Deletes all segments emptied by a truncation at `position`, even after a missing one. Detached segments stay. */
+  /** Deletes the segments that a truncation at `position` empties, even if some are missing. Detached segments stay. */
   removeTruncated(recording: RecordingGeometry, position: number): void {
     const { recordingId, startPosition } = recording;
     const from = position === startPosition ? segmentBasePosition(recording, position) : position;
@@ -137,8 +137,8 @@ export function copyRange(source: OpenFile, target: OpenFile, from: number, to: 
 
 /**
  * Zeroes a segment file from `offset` on, and releases the disk space. An interrupted write, a power failure or a
- * truncation leaves data there, which a later recovery could mistake for new frames. The change is durable when the
- * call returns: else a power failure could bring old frames back after new ones.
+ * truncation leaves data there, which a later recovery could mistake for new frames. The file is synced before the call
+ * returns. Otherwise a power failure could make old frames reappear after new ones.
  *
  * @returns whether there was any data.
  */
@@ -189,8 +189,8 @@ interface DataRange {
 }
 
 /**
- * Lists the parts of a range that are not holes. Call it before the first read: ext4 reports reserved space as data
- * once it is in the page cache, so the read-ahead of each read would move the next hole, up to the end of the file.
+ * Lists the parts of a range that are not holes. Call it before the first read. ext4 reports preallocated space as data
+ * once it is in the page cache, so the read-ahead of each read would hide the next hole, up to the end of the file.
  */
 function dataRanges(file: OpenFile, from: number, to: number): DataRange[] {
   const ranges: DataRange[] = [];
@@ -243,7 +243,7 @@ export class SegmentReader {
     return offset === undefined ? undefined : this.#basePosition + offset;
   }
 
-  /** See `OpenFile.areHolesExact`. */
+  /** Whether the file system reports holes exactly; see `OpenFile.areHolesExact`. */
   get areHolesExact(): boolean {
     return this.#file?.areHolesExact === true;
   }

@@ -50,7 +50,9 @@ export interface StoredRecording {
 export interface ArchivedRecording extends StoredRecording, RecordingDescriptor {
   readonly startPosition: number;
   readonly stopPosition: number;
-  /** Like `messages`, but yields frames. If `onCorrected` is given, single-bit errors are corrected by checksum. */
+  /**
+   * Like `messages`, but yields frames. If `onCorrected` is given, single-bit errors are repaired using the checksum.
+   */
   frames(from: number, to: number, onCorrected?: (position: number) => void): Generator<StoredFrame>;
 }
 
@@ -122,8 +124,8 @@ function advance(frame: FrameCursor): boolean {
 }
 
 /**
- * Tries to repair a frame by flipping one bit at a time until the checksum matches. Other corruption is mistaken for a
- * single bit flip in at most 1 of 100,000 frames of the usual MTU.
+ * Tries to repair a frame by flipping one bit at a time until the checksum matches. At the usual MTU, other corruption
+ * is mistaken for a single bit flip in at most 1 of 100,000 corrupt frames.
  */
 function correctOneBit(
   verifier: FrameVerifier,

@@ -31,7 +31,9 @@ const POSITION_OFFSET = 8;
 /** A safety margin, because the modification time of a file may be a little earlier than its last write. */
 const FILE_TIME_ERROR_MS = 1000;
 
-/** The maximum bytes of index entries per response. This fits in one message at the minimum term length. */
+/**
+ * The maximum size in bytes of the index entries in one response. It fits in one message at the minimum term length.
+ */
 const MAX_READ_LENGTH = 500 * ENTRY_LENGTH;
 
 const FORMAT_HEADER = encodeFormatHeaders(FORMATS.timeIndex);
@@ -41,7 +43,7 @@ export function timeIndexFileName(recordingId: number): string {
   return `${recordingId}.time`;
 }
 
-/** Writes the entries of a recording while it is active. */
+/** Writes the time index entries of an active recording. */
 export class TimeIndexWriter {
   readonly #file: OpenFile;
   #length: number;
@@ -160,8 +162,7 @@ export function positionInIndex(
   epochMs: number,
 ): number {
   const path = `${directory}/${timeIndexFileName(recordingId)}`;
-  // Entries with exactly the given millisecond are excluded, because they may cover a message that came after the given
-  // time.
+  // Exclude entries from the same millisecond, because they may cover a message that arrived after the given time.
   return files.kind(path) === 'file'
     ? withOpenFile(files, path, 'read', (file) => lastEntry(file, (entryMs) => entryMs < epochMs).position)
     : 0;
@@ -178,7 +179,8 @@ function positionBySegments(store: SegmentStore, recording: SearchRange, epochMs
 
 /**
  * Binary-searches for the last entry that satisfies `holds`. A file without an intact header counts as empty.
- * @returns the entry's `position` (0 if none), and `end`, the file offset after it (0 if there is no header).
+ * @returns `position`, the entry's stream position (0 if none), and `end`, the file offset after it (0 without a
+ *   header).
  */
 function lastEntry(file: OpenFile, holds: (epochMs: number, position: number) => boolean) {
   const length = file.length();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads a range of a recording, and verifies each frame. Unlike `FrameCursor`, it looks only at the bytes, and does not
- * ask the file system for holes.
+ * Reads a range of a recording, and verifies each frame. Unlike `FrameCursor`, it checks only the bytes that it reads,
+ * and does not query the file system for holes in sparse files.
  */
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, isPaddingFrame } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
@@ -22,9 +22,9 @@ const buffer = AtomicBuffer.allocate(4 * FRAME_BUFFER_BYTES);
 export interface VerifiedRange {
   /** The end of the last intact frame. */
   readonly position: number;
-  /** The fault at that position; undefined if the whole range is intact. */
+  /** Describes the corruption at `position`; undefined if the whole range is intact. */
   readonly problem: string | undefined;
-  /** Whether the fault looks like a torn write, which leaves all-zero sectors. */
+  /** Whether the corruption looks like a torn write, which leaves all-zero sectors. */
   readonly isUnwritten: boolean;
   /** The epoch of the last frame that has a frame checksum. */
   readonly lastEpoch: number;
@@ -32,7 +32,7 @@ export interface VerifiedRange {
 
 type FrameFault = Pick<VerifiedRange, 'problem' | 'isUnwritten'>;
 
-/** Verifies the frames that begin at or after `from`, and before `to`. @throws Error of the file system. */
+/** Verifies the frames that begin at or after `from`, and before `to`. @throws file system errors. */
 export function verifyFrames(
   store: SegmentStore,
   recording: FrameInfo,
@@ -62,7 +62,7 @@ export function verifyFrames(
   }
 }
 
-/** Whether the process has run out of file descriptors or memory. Such an error implies nothing about a file. */
+/** Whether the error means that file descriptors or memory ran out. It is then no sign of a corrupt file. */
 export function isResourceExhausted(error: unknown): boolean {
   return ['EMFILE', 'ENFILE', 'ENOMEM'].includes((error as { readonly code?: string }).code ?? '');
 }
@@ -72,7 +72,7 @@ export function termStartOf({ startPosition, termBufferLength }: FrameInfo, posi
   return Math.max(startPosition, position - (position % termBufferLength));
 }
 
-/** Reads one block and verifies its frames. @returns the length of the intact frames, or the first frame's fault. */
+/** Reads and verifies one block. @returns the byte length of its intact frames, or why the first one is corrupt. */
 function verifyBlock(
   reader: SegmentReader,
   verifier: FrameVerifier,

@@ -8,7 +8,7 @@ type MessageName = keyof (typeof ARCHIVE_SCHEMA)['messages'];
 
 const NAMES = Object.keys(ARCHIVE_SCHEMA.messages) as MessageName[];
 const BUFFER_LENGTH = 16 * 1024;
-/** The limit of the control channel. Longer messages are truncated. */
+/** The maximum message length of the control channel. Longer messages are truncated. */
 const MAX_MESSAGE_LENGTH = 8192;
 const NUMBERS = [0, 1, 2, 3, -1, -2, 31, 32, 64, 1001, 65_536, 2 ** 31 - 1, -(2 ** 31), 2 ** 40, 2 ** 52, -(2 ** 52)];
 const BIG_INTEGERS = [0n, -1n, 1n, 2n ** 40n, 2n ** 63n - 1n, -(2n ** 63n)];

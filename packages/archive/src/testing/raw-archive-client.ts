@@ -45,7 +45,7 @@ export interface ReceivedMessage<Name extends MessageName = MessageName> {
   readonly fields: FieldsOf<Name>;
 }
 
-/** How a client on another host reaches the archive. */
+/** The Aeron client and the channels with which a client on another host connects to the archive. */
 export interface RawRoute {
   readonly aeron: Aeron;
   readonly requestChannel: string;
@@ -57,7 +57,7 @@ export interface RawClientOptions {
   readonly version?: number;
   readonly encodedCredentials?: Uint8Array;
   readonly responseChannel?: string;
-  /** The control stream of another archive. */
+  /** The control stream id, for connecting to an archive that does not use the default one. */
   readonly controlStreamId?: number;
 }
 
@@ -149,7 +149,7 @@ export class RawArchiveClient {
     return correlationId;
   }
 
-  /** Like `send`, unless back pressured. @returns whether it was sent. */
+  /** Like `send`, but does not throw if the offer fails. @returns whether the request was sent. */
   trySend<Name extends MessageName>(name: Name, fields: Partial<FieldsOf<Name>>): boolean {
     const { encodedLength } = this.#encode(name, { correlationId: this.aeron.nextCorrelationId(), ...fields });
     return this.#requests.offer(this.#buffer, 0, encodedLength) > 0;
@@ -173,7 +173,7 @@ export class RawArchiveClient {
     return this.responseTo(this.send(name, fields));
   }
 
-  /** Sends a request that must succeed. @returns its result. */
+  /** Sends a request that must succeed. @returns the `relevantId` of the response. */
   async requestOk<Name extends MessageName>(name: Name, fields: Partial<FieldsOf<Name>> = {}): Promise<number> {
     const response = await this.request(name, fields);
     expectOk(response);

@@ -28,7 +28,7 @@ export function messagesFrom(first: number, count: number): string[] {
   return Array.from({ length: count }, (_, index) => messageAt(first + index));
 }
 
-/** Publishes messages, and waits while back pressured. @returns the end position of each. */
+/** Publishes messages, and waits while back pressured. @returns the end position of each message. */
 export async function publish(
   fixture: ArchiveFixture,
   publication: Pick<Publication, 'offer'>,
@@ -46,7 +46,7 @@ export async function publish(
   return positions;
 }
 
-/** Records a new stream with messages from number 0 on, and waits until it has stopped. */
+/** Records a new stream of `messageCount` test messages, and waits until the recording has stopped. */
 export async function recordStream(
   fixture: ArchiveFixture,
   client: RawArchiveClient,

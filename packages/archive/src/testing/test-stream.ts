@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * For tests: the log of an exclusive publication in a file, with one publisher and one subscriber. It also does the
- * driver's work: it raises the publisher limit, and cleans the data that was read. The content of each message follows
- * from its number, so it can be checked.
+ * For tests: a file-backed log buffer of an exclusive publication, with one publisher and one subscriber. This class
+ * also does the driver's work: it raises the publisher limit, and zeroes the data that was read. The content of each
+ * message is derived from its index, so tests can check it.
  */
 
 import {
@@ -32,7 +32,7 @@ import type { SeededRandom } from '@aeron/core/internal-testing';
 export const TEST_TERM_LENGTH = 64 * 1024;
 const PAGE_SIZE = 4096;
 
-/** The parameters that recorder and replayer never read. */
+/** The log buffer parameters that the recorder and the replayer never read. */
 const OTHER_PARAMETERS = {
   publicationWindowLength: 0,
   receiverWindowLength: 0,
@@ -186,7 +186,7 @@ export class TestStream {
     return frames;
   }
 
-  /** Cleans the data that the subscriber has read, and moves the publisher limit to half a term beyond that data. */
+  /** Zeroes the data that the subscriber has read, and sets the publisher limit half a term past its position. */
   doDriverWork(): void {
     const consumed = this.#counters.getCounterValue(this.subscriberPosition.counterId);
     while (this.#cleaner.position < consumed) {

@@ -86,7 +86,7 @@ function protectFrames(
         file = segmentStoreOf(context).open(recording.recordingId, basePosition, 'read-write');
         filePosition = basePosition;
       }
-      // An incomplete frame gets no checksum, so that its corruption is still found.
+      // An incomplete frame gets no checksum, because a valid checksum would hide the corruption.
       if (!frame.isPadding && frame.isWritten !== false) {
         const payloadLength = alignFrame(frame.frameLength) - DATA_HEADER_BLOCK_LENGTH;
         value.setInt32(0, checksum(frame.buffer, frame.offset + DATA_HEADER_BLOCK_LENGTH, payloadLength), true);

@@ -62,7 +62,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   dump: {
     group: 'Inspect',
     usage: '[limit]',
-    doc: 'Prints recordings with their data; asks whether to continue after the given number of fragments.',
+    doc: 'Prints recordings with their data; after every [limit] fragments, asks whether to continue.',
     options: ['yes'],
     run: (context, [limit]) => dump(context, limit === undefined ? undefined : parseId(limit)),
   },

@@ -32,7 +32,7 @@ export interface CatalogView {
   readonly version: number;
   /** The recordings in all states, sorted by id. */
   readonly recordings: readonly RecordingDescriptor[];
-  /** Keyed by recording id. */
+  /** The header fields of each catalog entry, keyed by recording id. */
   readonly entries: ReadonlyMap<number, EntryInfo>;
   readonly problems: readonly CatalogProblem[];
 }
@@ -66,7 +66,7 @@ export function findRecording(recordings: readonly RecordingDescriptor[], record
   return recording;
 }
 
-/** Changes the catalog, which must exist. The archive must not be running. */
+/** Opens an existing catalog, calls `change` with it, and closes it. The archive must not be running. */
 export function changeCatalog<T>(
   context: ArchiveToolContext,
   change: (catalog: Catalog) => T,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `mark-invalid` and `mark-valid`: hides a recording from clients, and shows it again. */
+/** The commands `mark-invalid`, which hides a recording from clients, and `mark-valid`, which unhides it. */
 import { RecordingState } from '@aeron/codecs/internal-archive';
 import { checkArgument, Expect, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../common/archive-error.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Distinguishes a wrong checksum from a missing one. Nothing in a recording says whether it has checksums: a frame
- * without one has its session id in that field.
+ * Distinguishes a wrong checksum from a missing one. A recording has no flag that says whether it has checksums. A
+ * frame without a checksum has its session id in the checksum field instead.
  */
 import { alignFrame, DATA_HEADER_SESSION_ID_OFFSET } from '@aeron/codecs/internal';
 import type { Checksum } from '../checksum/checksum.ts';
@@ -9,13 +9,13 @@ import { hasValidChecksum } from '../checksum/payload-checksums.ts';
 import type { FrameCursor } from '../storage/frame-cursor.ts';
 
 export class ChecksumStats {
-  /** Whether the descriptor or any frame matches the checksum. If not, another algorithm or none was used. */
+  /** Whether the descriptor or any frame has a matching checksum. If not, another algorithm or none was used. */
   isUsed: boolean;
-  /** Whether the descriptor and all frames match the checksum. */
+  /** Whether the descriptor and all frames have matching checksums. */
   isComplete: boolean;
   readonly #checksum: Checksum;
   readonly #sessionId: number;
-  /** The first frame that has neither the checksum nor a session id. */
+  /** The first frame whose checksum field holds neither a valid checksum nor a known session id. */
   #suspect: { readonly position: number; readonly value: number } | undefined;
   #earlierSessionId: number | undefined;
 
@@ -38,7 +38,7 @@ export class ChecksumStats {
     this.isComplete = false;
     const value = buffer.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET);
     if (value === this.#suspect?.value) {
-      // A repeated value is an earlier session id, not a checksum. The catalog stores only the latest session id.
+      // A value that occurs twice is an earlier session id, not a checksum. The catalog stores only the latest id.
       this.#earlierSessionId = value;
       this.#suspect = undefined;
     } else if (value !== this.#sessionId && value !== this.#earlierSessionId) {

@@ -97,7 +97,7 @@ export function describeRecording(context: ArchiveToolContext, recordingId: numb
   printInterrupted(context, [recording]);
 }
 
-/** If the archive was killed, prints where its active recordings end. The next start of an archive repairs them. */
+/** If the archive was killed, prints where its active recordings end. The archive repairs them on restart. */
 function printInterrupted(context: ArchiveToolContext, recordings: readonly RecordingDescriptor[]): void {
   const active = recordings.filter(({ stopPosition }) => stopPosition === NULL_POSITION);
   if (active.length === 0 || isArchiveRunning(context)) {

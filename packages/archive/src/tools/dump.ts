@@ -16,7 +16,7 @@ import { type EntryInfo, readCatalog } from './catalog-view.ts';
 import { descriptorInfo, descriptorText, printArchive, stateName } from './describe.ts';
 import { type ArchiveToolContext, checkToolContext, segmentStoreOf } from './tool-context.ts';
 
-/** The largest int64, as Java Aeron prints it. */
+/** The largest int64, which Java Aeron prints when there is no limit. */
 const NO_LIMIT_TEXT = '9223372036854775807';
 
 /**

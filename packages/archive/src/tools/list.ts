@@ -25,7 +25,7 @@ export function list(context: ArchiveToolContext): void {
   for (const recording of recordings.filter(({ state }) => state !== RecordingState.DELETED)) {
     const { recordingId, streamId, startPosition, startTimestamp, stopTimestamp, originalChannel } = recording;
     const status = statusOf(recording, isRunning);
-    // An active recording has no stop position, so scan its last segment.
+    // An active recording has no stop position, so scan its last segment to find where it ends.
     const endPosition =
       isActive(recording) && status !== 'corrupt'
         ? findIntactEnd(store, recording, segments.get(recordingId)?.at(-1) ?? 0).position

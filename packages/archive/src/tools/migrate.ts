@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `migrate`: converts the directory of an older archive, step by step, as the Java ArchiveTool does. Segment
+ * `migrate`: upgrades the directory of an older archive one version at a time, as the Java ArchiveTool does. Segment
  * files are only renamed.
  *
- * Each step first writes its renames to a journal. If it is interrupted, the next call completes it.
+ * Each step first writes its renames to a journal. If a step is interrupted, the next run completes it.
  *
  * @source aeron-archive/ArchiveMigrationPlanner, aeron-archive/ArchiveMigration_0_1 to ArchiveMigration_2_3
  */
@@ -29,7 +29,7 @@ import { markFilePath, whileStopped } from './tool-context.ts';
 
 interface MigrationStep {
   readonly version: number;
-  /** Computes the position for the new name of a segment file from the number in its old name. */
+  /** Converts the number in a segment file's old name to the position in its new name. */
   readonly newPosition?: (recording: RecordingDescriptor, number: number) => number;
   /** Whether the step converts the catalog to variable-length entries. */
   readonly convertsCatalog?: boolean;
@@ -53,10 +53,10 @@ const STEPS: readonly MigrationStep[] = [
 type Rename = readonly [from: string, to: string];
 
 /**
- * Migrates the archive directory to the current version, after the user has agreed. A dry run only prints the versions
- * and the steps.
+ * Migrates the archive directory to the current version, after a confirmation. A dry run only prints the versions and
+ * the steps.
  *
- * @throws AeronError FILE_ACCESS if a step can't be done; nothing has changed then.
+ * @throws AeronError FILE_ACCESS if a step can't be done. That step has then changed nothing.
  */
 export async function migrate(
   context: ArchiveToolContext,

@@ -21,10 +21,11 @@ export interface RetainOptions extends RetentionLimits {
 }
 
 /**
- * Deletes the data beyond the limits, after a confirmation. The archive must be stopped, except for a dry run.
+ * Deletes the data that exceeds the retention limits, after a confirmation. The archive must be stopped, except for a
+ * dry run.
  *
- * @returns the planned deletions, also if nothing was deleted.
- * @throws ArchiveError if the catalog has changed during the confirmation; otherwise as `verify`.
+ * @returns the planned deletions, even if they were not carried out.
+ * @throws ArchiveError if the catalog changed while waiting for the confirmation; also the errors of `verify`.
  */
 export async function retain(
   context: ArchiveToolContext,
@@ -99,7 +100,7 @@ function applyDeletions(context: ArchiveToolContext, deletions: readonly Retenti
     if (isWhole && files.kind(timeIndex) === 'file') {
       files.deleteFile(timeIndex);
     }
-    // The detached segments of a deleted recording are deleted too.
+    // When a whole recording is deleted, delete all its segment files, including detached ones.
     for (const basePosition of isWhole ? (segments.get(recordingId) ?? []) : basePositions) {
       segmentStoreOf(context).remove(recordingId, basePosition);
     }

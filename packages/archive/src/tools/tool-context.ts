@@ -32,11 +32,9 @@ export interface ArchiveToolContext {
   readonly platform: Pick<Platform, 'clock' | 'files' | 'host' | 'mapper'>;
   /** The archive directory. */
   readonly directory: string;
-  /**
-   * Receives each result. `text` is for people. `info` has the details for scripts, and is omitted for a plain notice.
-   */
+  /** Receives each result. `text` is human-readable. `info` is machine-readable, and is omitted for a plain notice. */
   readonly print: (text: string, info?: object) => void;
-  /** Receives a line every few seconds while a command reads much data. */
+  /** Receives a progress line every few seconds while a command reads a large amount of data. */
   readonly printProgress?: (line: string) => void;
   /** Asks the user for confirmation before data is deleted permanently. */
   readonly confirm: (question: string) => Promise<boolean>;
@@ -83,7 +81,7 @@ export function segmentStoreOf({
   return new SegmentStore(platform.files, directory);
 }
 
-/** Whether the recording has this implementation's frame checksums, which use the same field as those of Java Aeron. */
+/** Whether the recording is protected. Its frame checksums occupy the same header field as Java Aeron's. */
 export function isProtected({ platform, directory }: ArchiveToolContext, recordingId: number): boolean {
   return platform.files.kind(commitFilePath(directory, recordingId)) === 'file';
 }
@@ -120,7 +118,7 @@ export function markFilePath({ platform, directory }: ArchiveToolContext): strin
   return `${findMarkDirectory(platform.files, `${directory}/${MARK_LINK_NAME}`, directory)}/${MARK_FILE_NAME}`;
 }
 
-/** @throws AeronError FILE_ACCESS if no archive has run in the directory. */
+/** Reads the archive's mark file. @throws AeronError FILE_ACCESS if no archive has run in the directory. */
 export function readOwner(context: ArchiveToolContext): ArchiveOwner {
   const { files } = context.platform;
   const markFile = markFilePath(context);

@@ -34,7 +34,9 @@ export interface VerifyOptions {
   readonly recordingId?: number | undefined;
   /** Check all segments, not only the last one of each recording. */
   readonly isComplete?: boolean;
-  /** Verifies the checksums of frames and descriptors. A string is a name, as in the setting `recordChecksum`. */
+  /**
+   * The checksum with which to verify frames and descriptors: a function, or a name as in the setting `recordChecksum`.
+   */
   readonly checksum?: string | Checksum | undefined;
 }
 
@@ -109,7 +111,7 @@ class Verifier {
       return false;
     }
     if (checksumStats?.isComplete === false) {
-      const missingText = `${checksumStats.isUsed ? 'a part of the recording' : 'the recording'} has no checksums of this type`;
+      const missingText = `${checksumStats.isUsed ? 'a part of the recording' : 'the recording'} has no checksums of the type given in --checksum`;
       const advice =
         'Nothing was changed. Verify it without --checksum, or with the checksum that it was recorded with';
       this.#context.print(`(recordingId=${recordingId}) NOT VERIFIED: ${missingText}. ${advice}`, {
@@ -128,7 +130,11 @@ class Verifier {
       );
     }
     if (state === RecordingState.INVALID && this.#segments.has(recordingId)) {
-      this.#amend(recordingId, { state: RecordingState.VALID }, 'the hidden recording is visible to clients again');
+      this.#amend(
+        recordingId,
+        { state: RecordingState.VALID },
+        'the recording is marked valid again, and is visible to clients',
+      );
     }
     this.#context.print(`(recordingId=${recordingId}) OK`, { recordingId, isValid: true });
     return true;
@@ -247,7 +253,7 @@ class Verifier {
   }
 }
 
-/** The id and the stored checksum of each recording whose descriptor does not match that checksum. */
+/** Returns the id and the stored checksum of each recording whose descriptor fails checksum verification. */
 function findChecksumMismatches(context: ArchiveToolContext, checksum: Checksum): [number, number | undefined][] {
   const content = new AtomicBuffer(context.platform.files.read(`${context.directory}/${CATALOG_FILE_NAME}`));
   const { entries } = readCatalog(context);

@@ -8,7 +8,7 @@ import type { ArchiveOperations, ArchiveWaitOptions } from './archive-operations
 import type { ArchiveSession } from './archive-session.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 
-/** Selects recordings. A field that is left out matches all of them. */
+/** Selects recordings. An omitted field matches every recording. */
 export interface RecordingFilter extends ArchiveWaitOptions {
   readonly fromRecordingId?: number | undefined;
   readonly streamId?: number | undefined;
@@ -19,18 +19,18 @@ export interface RecordingFilter extends ArchiveWaitOptions {
 
 export interface ArchiveAccess extends Omit<ArchiveOperations<object>, keyof EventEmitter> {
   readonly config: ArchiveClientConfig;
-  /** The client of the media driver. It is replaced when the media driver restarts. */
+  /** The Aeron client. It is replaced when the media driver restarts. */
   readonly aeron: Aeron;
-  /** Undefined while there is no connection. */
+  /** The current control session. Undefined while the client is disconnected. */
   readonly session: ArchiveSession | undefined;
   readonly isConnected: boolean;
   readonly isClosed: boolean;
-  /** The error that ends a wait for a connection, or undefined if callers may keep waiting. */
+  /** The error with which waiting for a connection must fail. Undefined if callers may keep waiting. */
   readonly failure: Error | undefined;
-  /** Waits for a connection, by default up to the message timeout. */
+  /** Waits until the client is connected. The default timeout is `messageTimeoutNs`. */
   awaitSession(options: ArchiveWaitOptions): Promise<ArchiveSession>;
   recordings(filter?: RecordingFilter): AsyncGenerator<RecordingDescriptor, undefined>;
-  /** Calls `probe` after each poll, and resolves with its first result that is not undefined. */
+  /** Calls `probe` after each poll, until it returns a value other than undefined. Resolves with that value. */
   until<T>(probe: () => T | undefined, limits: WaitLimits, timeoutError: () => Error): Promise<T>;
   poll(): number;
 }

@@ -24,7 +24,7 @@ export function resolveArchiveClientOptions(options: ArchiveClientOptions): Arch
   return withChannels(resolveConnectOptions('archive', archiveClientSettings, options));
 }
 
-/** Like `resolveArchiveClientOptions`, for the options of a `connect`, which also have a signal. */
+/** Like `resolveArchiveClientOptions`, but also accepts the `signal` option of `connect`. */
 export function resolveArchiveConnect(options: ArchiveClientOptions): ArchiveClientConfig {
   return withChannels(resolveConnectOptions('archive', archiveClientSettings, options, CONNECT_OPTIONS));
 }
@@ -33,7 +33,7 @@ function withChannels(config: ConnectConfig<ArchiveClientSettings>): ArchiveClie
   return Object.freeze({ ...config, channels: controlChannels(config.settings) });
 }
 
-/** Same as `resolveArchiveConnect`. It also finds a response channel for an archive on another machine. */
+/** Like `resolveArchiveConnect`, but detects a response channel if none is set and the archive is remote. */
 export async function resolveWithLocalAddress(
   options: ArchiveClientOptions & { readonly signal?: AbortSignal | undefined },
 ): Promise<ArchiveClientConfig> {
@@ -45,7 +45,7 @@ export async function resolveWithLocalAddress(
   return Object.freeze({ ...config, channels: controlChannels({ ...config.settings, ...detected }) });
 }
 
-/** Validates options early, before they are used to connect. @throws the errors of `resolveArchiveClientOptions`. */
+/** Validates the options without connecting. @throws the errors of `resolveArchiveClientOptions`. */
 export function checkArchiveClientOptions(options: ArchiveClientOptions = {}): void {
   resolveConnectOptions('archive', archiveClientSettings, options);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Settings rows of an archive client.
+ * The table of an archive client's settings.
  *
  * @source aeron-archive/AeronArchive.Context
  */
@@ -18,7 +18,7 @@ import {
   text,
 } from '@aeron/core/internal';
 
-/** The settings of an archive client, one row each. */
+/** The settings of an archive client, with one row per setting. */
 export const archiveClientSettings = settingsTable(
   {
     aeronDirectoryName: clientSettings.rows.aeronDirectoryName,
@@ -36,8 +36,8 @@ export const archiveClientSettings = settingsTable(
     controlResponseChannel: text({
       property: 'aeron.archive.control.response.channel',
       doc:
-        'Channel on which the archive responds to this client. Unset: IPC for an archive that is reached over IPC, and an ephemeral port on ' +
-        "localhost for an archive on localhost. For a remote archive, `ArchiveClient` uses this machine's address in the archive's network, or its only address. If neither exists, set an address at which the archive can reach this client.",
+        'Channel on which the archive responds to this client. The default is IPC for an archive that is reached over IPC, and an ephemeral port on ' +
+        "localhost for an archive on localhost. For a remote archive, `ArchiveClient` uses this machine's address in the archive's subnet. Failing that, it uses this machine's address if there is only one. Otherwise, set an address at which the archive can reach this client.",
     }),
     controlResponseStreamId: integer({
       property: 'aeron.archive.control.response.stream.id',
@@ -61,7 +61,7 @@ export const archiveClientSettings = settingsTable(
     reconnectTimeoutNs: duration({
       property: 'aeron.archive.client.reconnect.timeout',
       default: '30s',
-      doc: 'Timeout for reconnecting to the archive or the media driver. Message iterators and calls without their own timeout fail when this timeout expires. It also limits how long `extendRecording` waits for the recording to stop. A publication with `autoRecover` survives any shorter outage.',
+      doc: 'Timeout for reconnecting to the archive or the media driver. When it expires, message iterators fail, and so do calls that were given no timeout. It also limits how long `extendRecording` waits for the recording to stop. A publication with `autoRecover` survives any shorter outage.',
     }),
     messageTimeoutNs: duration({
       property: 'aeron.archive.message.timeout',
@@ -78,12 +78,12 @@ export const archiveClientSettings = settingsTable(
     }),
     recordingEventsChannel: text({
       property: 'aeron.archive.recording.events.channel',
-      doc: 'Channel on which the archive publishes recording start, progress and stop events. The client only exposes it in `AeronArchive.settings`, for applications that subscribe to the events.',
+      doc: 'Channel on which the archive publishes recording start, progress and stop events. The client does not subscribe to it, but exposes the value in `AeronArchive.settings` for applications that do.',
     }),
     recordingEventsStreamId: integer({
       property: 'aeron.archive.recording.events.stream.id',
       default: 30,
-      doc: 'Stream id of the recording events. The client only exposes it in `AeronArchive.settings`.',
+      doc: 'Stream id of the recording events. The client does not use the value, but exposes it in `AeronArchive.settings`.',
     }),
     clientName: text({
       property: 'aeron.archive.client.name',

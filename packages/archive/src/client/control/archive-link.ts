@@ -3,8 +3,8 @@
  * Keeps a control session with an archive open, and reconnects whenever the session is lost. The link works only while
  * `poll` is called.
  *
- * If an archive stops together with its media driver, it can't notify the client, and the image of its responses takes
- * ten seconds to time out. To notice a restart sooner, the link opens a second session when the first one becomes
+ * If an archive stops together with its media driver, it can't notify the client, and the response stream takes ten
+ * seconds to time out. To notice a restart sooner, the link opens a second session when the first one becomes
  * unresponsive. An archive that serves the second session but not the first has restarted. An archive that has only
  * stalled serves neither, and the link keeps the first session. See docs/internals/archive.md#readers-and-copies.
  *
@@ -22,15 +22,15 @@ const IDLE_PROBE_NS = 1_250_000_000;
 /** How long the link waits for the response to its probe request before it opens a second session. */
 const PROBE_TIMEOUT_NS = 250_000_000;
 /**
- * Timeout for the first reconnect attempt, doubled for each retry. It is short because the driver of an archive that is
- * shutting down may accept a request that never gets a response.
+ * Timeout for the first reconnect attempt, doubled for each retry. It is short because an archive that is shutting down
+ * may never respond, although its driver still accepts the request.
  */
 const INITIAL_CONNECT_TIMEOUT_NS = 1_000_000_000;
 
 export interface ArchiveLinkListener {
-  /** A session is open. Called before it is polled. */
+  /** Called when a session has opened, before its first poll. */
   onConnected?(session: ArchiveSession): void;
-  /** An attempt to connect failed. The next one follows automatically. */
+  /** Called when a connect attempt fails. The next attempt follows automatically. */
   onConnectError(error: Error): void;
 }
 
@@ -58,7 +58,7 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
     this.#isOverNetwork = ChannelUri.parse(config.channels.request).isUdp;
   }
 
-  /** Undefined while there is no connection. */
+  /** The current control session. Undefined while the link is disconnected. */
   get session(): ArchiveSession | undefined {
     // Check the Aeron client too, because a session learns only at its next poll that the media driver is gone.
     return this.#session?.state === 'CONNECTED' && !this.#session.aeron.isClosed ? this.#session : undefined;
@@ -124,7 +124,9 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
     this.#listener.onConnectError(error);
   }
 
-  /** Probes an idle session, and opens a second one if the probe times out. @returns the work count. */
+  /**
+   * Sends a probe request on an idle session. If the probe times out, opens a second session. @returns the work count.
+   */
   #checkLiveness(session: ArchiveSession): number {
     const nowNs = this.#config.platform.clock.nanoTime();
     if (session.lastContactNs !== this.#lastContactNs) {
@@ -133,7 +135,8 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
     } else if (nowNs >= this.#probeSentNs + PROBE_TIMEOUT_NS) {
       return this.connect();
     } else if (this.#probeSentNs === Number.POSITIVE_INFINITY && nowNs >= this.#lastContactNs + IDLE_PROBE_NS) {
-      // Sends a probe, since the archive may just ping less often. The oldest archives lack `ArchiveIdRequest`.
+      // Send a probe request, because a silent archive may just have a longer ping interval. The oldest archives do not
+      // support `ArchiveIdRequest`.
       if (session.archiveId === -1n) {
         session.request('StopPositionRequest', { recordingId: 0 });
       } else {

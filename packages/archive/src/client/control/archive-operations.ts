@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The operations of an archive that need nothing but a session. Every client of this package has them.
+ * The archive operations that need only a control session. Every archive client class inherits them.
  *
  * @source aeron-archive/AeronArchive
  */
@@ -23,7 +23,7 @@ import { type RetentionOptions, type RetentionResult, retentionFields } from './
 export interface ArchiveWaitOptions {
   /** Aborts the wait. The promise rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
-  /** The default is the message timeout of the client. */
+  /** The time to wait for the response. The default is the client's `messageTimeoutNs`. */
   readonly timeoutMs?: Duration | undefined;
 }
 
@@ -45,16 +45,16 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   /**
    * Stops the recording with this subscription id.
    *
-   * @throws ArchiveError UNKNOWN_SUBSCRIPTION; otherwise as `request`.
+   * @throws ArchiveError UNKNOWN_SUBSCRIPTION; the errors of `request`.
    */
   stopRecording(subscriptionId: number, options?: ArchiveWaitOptions): Promise<void>;
-  /** Stops recording a publication. @throws as with a subscription id. */
+  /** Stops recording a publication. @throws ArchiveError UNKNOWN_SUBSCRIPTION; the errors of `request`. */
   stopRecording(publication: Publication, options?: ArchiveWaitOptions): Promise<void>;
   /**
    * Stops recording a channel and stream. The channel must have the same endpoint, interface, control, session id and
    * tags as when the recording was started.
    *
-   * @throws as with a subscription id.
+   * @throws ArchiveError UNKNOWN_SUBSCRIPTION; the errors of `request`.
    */
   stopRecording(channel: string, streamId: number, options?: ArchiveWaitOptions): Promise<void>;
   async stopRecording(...args: StopRecordingArguments): Promise<void> {
@@ -73,7 +73,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('StopRecordingByIdentityRequest', { recordingId }, options)).relevantId !== 0;
   }
 
-  /** Stops a replay. No error if it has ended. @throws the errors of `request`. */
+  /** Stops a replay. Succeeds even if the replay has already ended. @throws the errors of `request`. */
   async stopReplay(replaySessionId: bigint, options?: ArchiveWaitOptions): Promise<void> {
     await this.request('StopReplayRequest', { replaySessionId }, options);
   }
@@ -87,7 +87,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   }
 
   /**
-   * Up to `recordCount` recordings sorted by id, with possible gaps. `Infinity` lists all.
+   * Lists up to `recordCount` recordings, sorted by id. The ids may have gaps. Pass `Infinity` to list all.
    *
    * @throws the errors of `request`.
    */
@@ -128,7 +128,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   /**
    * The subscriptions that the archive currently records.
    *
-   * @param pseudoIndex the number of subscriptions to skip, whether they match or not.
+   * @param pseudoIndex the number of subscriptions to skip, including those that do not match the channel or stream id.
    * @param streamId undefined for all streams.
    * @throws the errors of `request`.
    */
@@ -166,7 +166,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('FindLastMatchingRecordingRequest', fields, options)).relevantId;
   }
 
-  /** First position that a recording holds. @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`. */
+  /** The position at which a recording starts. @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`. */
   async getStartPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('StartPositionRequest', { recordingId }, options)).relevantId;
   }
@@ -174,7 +174,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   /**
    * The stop position of a recording; -1 while it is active.
    *
-   * @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`.
+   * @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`.
    */
   async getStopPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('StopPositionRequest', { recordingId }, options)).relevantId;
@@ -183,7 +183,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   /**
    * The position of an active recording; -1 if it is not active.
    *
-   * @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`.
+   * @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`.
    */
   async getRecordingPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('RecordingPositionRequest', { recordingId }, options)).relevantId;
@@ -192,7 +192,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   /**
    * The recorded position, whether the recording is active or not.
    *
-   * @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`.
+   * @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`.
    */
   async getMaxRecordedPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('MaxRecordedPositionRequest', { recordingId }, options)).relevantId;
@@ -208,8 +208,8 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   }
 
   /**
-   * The position that a recording had at a point in time. Everything recorded later follows this position. Some older
-   * messages may follow it too, usually less than a second's worth.
+   * The position that a recording had at a point in time. All messages recorded after that time come after this
+   * position. Some older messages may come after it too, usually less than a second's worth.
    *
    * @throws the errors of `getDurablePosition`.
    */
@@ -222,7 +222,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * Truncates a stopped recording.
    *
    * @returns the number of segment files that the archive deletes.
-   * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING; otherwise as `request`.
+   * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING; the errors of `request`.
    */
   async truncateRecording(recordingId: number, position: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('TruncateRecordingRequest', { recordingId, position }, options)).relevantId;
@@ -239,24 +239,26 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   }
 
   /**
-   * Deletes the oldest data that is beyond the limits, once. The files are deleted in the background.
+   * Applies the retention limits once, by deleting the oldest data that exceeds them. The files are deleted in the
+   * background.
    *
    * @returns the affected recordings.
-   * @throws AeronError INVALID_ARGUMENT; ARCHIVE if the archive has no retention: a Java archive has none.
+   * @throws AeronError INVALID_ARGUMENT; ARCHIVE if the archive does not support retention, as is the case with a Java
+   *   archive.
    */
   async applyRetention(retention: RetentionOptions, options?: ArchiveWaitOptions): Promise<readonly RetentionResult[]> {
     const fields = retentionFields(retention);
-    // Probes for retention support with a request without limits, which gets an immediate response.
+    // First check that the archive supports retention. A request that sets no limits gets an immediate response.
     const withoutLimits = { ...fields, maxAgeMs: NULL_VALUE, maxBytes: NULL_VALUE, maxCount: NULL_VALUE };
     await this.#requestExtension('RetentionRequest', withoutLimits, options);
     return (await this.request('RetentionRequest', fields, options)).descriptors;
   }
 
   /**
-   * Detaches segments from the start of a recording. Their files stay.
+   * Detaches segments from the start of a recording, without deleting their files.
    *
-   * @param newStartPosition the start of a segment.
-   * @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`.
+   * @param newStartPosition the recording's new start position. It must be the start of a segment.
+   * @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`.
    */
   async detachSegments(recordingId: number, newStartPosition: number, options?: ArchiveWaitOptions): Promise<void> {
     await this.request('DetachSegmentsRequest', { recordingId, newStartPosition }, options);
@@ -272,7 +274,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    *
    * @param newStartPosition the position at which the recording is to start. It must be the start of a segment.
    * @returns the number of deleted segments.
-   * @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`.
+   * @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`.
    */
   async purgeSegments(recordingId: number, newStartPosition: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('PurgeSegmentsRequest', { recordingId, newStartPosition }, options)).relevantId;
@@ -282,18 +284,18 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    * Adds detached segments to the recording again.
    *
    * @returns the number of attached segments.
-   * @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`.
+   * @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`.
    */
   async attachSegments(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('AttachSegmentsRequest', { recordingId }, options)).relevantId;
   }
 
   /**
-   * Moves all segments of the source recording to the start or the end of the destination recording. One of the two
-   * recordings must continue the other.
+   * Moves all segments of the source recording to the start or the end of the destination recording. One recording must
+   * start where the other stops.
    *
    * @returns the number of moved segments.
-   * @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`.
+   * @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`.
    */
   async migrateSegments(srcRecordingId: number, dstRecordingId: number, options?: ArchiveWaitOptions): Promise<number> {
     return (await this.request('MigrateSegmentsRequest', { srcRecordingId, dstRecordingId }, options)).relevantId;
@@ -302,7 +304,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   /**
    * Changes the channel in the descriptor of a recording.
    *
-   * @throws ArchiveError UNKNOWN_RECORDING; otherwise as `request`.
+   * @throws ArchiveError UNKNOWN_RECORDING; the errors of `request`.
    */
   async updateChannel(recordingId: number, channel: string, options?: ArchiveWaitOptions): Promise<void> {
     await this.request('UpdateChannelRequest', { recordingId, channel }, options);
@@ -313,7 +315,7 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
    *
    * @param srcControlChannel the channel on which the source archive accepts clients.
    * @returns the replication id, for `stopReplication` and recording signals.
-   * @throws AeronError INVALID_ARGUMENT for parameters that exclude each other; otherwise as `request`.
+   * @throws AeronError INVALID_ARGUMENT for mutually exclusive parameters; the errors of `request`.
    */
   async replicate(
     srcRecordingId: number,
@@ -330,7 +332,10 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
     return (await this.request('ReplicateRequest2', fields, options)).relevantId;
   }
 
-  /** Stops a replication. What was copied stays. @throws ArchiveError UNKNOWN_REPLICATION; otherwise as `request`. */
+  /**
+   * Stops a replication, and keeps the data copied so far. @throws ArchiveError UNKNOWN_REPLICATION; the errors of
+   * `request`.
+   */
   async stopReplication(replicationId: number, options?: ArchiveWaitOptions): Promise<void> {
     await this.request('StopReplicationRequest', { replicationId }, options);
   }
@@ -341,8 +346,8 @@ export abstract class ArchiveOperations<Events extends Record<keyof Events, unkn
   }
 
   /**
-   * Sends an extension request, followed by a standard one. Archives ignore unknown requests, so the call fails as
-   * unsupported if the standard response arrives first.
+   * Sends a request that Java Aeron's protocol lacks, followed by a standard request. An archive ignores unknown
+   * requests, so if the standard request's response arrives first, the call fails as unsupported.
    */
   async #requestExtension<Name extends 'DurablePositionRequest' | 'PositionAtTimeRequest' | 'RetentionRequest'>(
     name: Name,

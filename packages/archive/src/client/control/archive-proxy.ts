@@ -69,7 +69,7 @@ export class ArchiveProxy {
   }
 }
 
-/** Validates a request's fields, except `ownNames`, which are set later. @throws AeronError INVALID_ARGUMENT. */
+/** Validates a request's fields, except `ownNames`, which the client fills in. @throws AeronError INVALID_ARGUMENT. */
 function checkRequest(name: ArchiveRequestName, fields: object, ownNames = ['controlSessionId']): void {
   checkArgument('name', name, REQUEST_NAME);
   checkFields(ARCHIVE_FIELD_TYPES[name], fields, ownNames);
@@ -88,14 +88,14 @@ function variableLength(fields: object): number {
   return length;
 }
 
-// Reads whole messages from an archive, and passes each one to the handler for its kind. This code is used for both
-// control responses and recording events.
+// Reads and reassembles an archive's messages, and passes each one to the handler for its message type. This code is
+// used for both control responses and recording events.
 //
 // @source aeron-archive/ControlResponseAdapter, aeron-archive/RecordingSignalAdapter
 
 const FRAGMENT_LIMIT = 10;
 
-/** Called with each message of its kind. The poll ends after a handler that returns `ControlledAction.BREAK`. */
+/** One handler per message type. If a handler returns `ControlledAction.BREAK`, the poll ends. */
 export type ControlHandlers = SbeHandlers<typeof ARCHIVE_SCHEMA.messages, void, unknown>;
 
 /** Reads messages of an archive from a subscription, and calls a handler for each. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A session's pending requests, which are sent in order and fail on timeout. Only one listing runs at a time. A back
- * pressured request stays at the head of the queue.
+ * A session's pending requests, which are sent in order and fail on timeout. Only one listing request, such as
+ * `listRecordings`, is in flight at a time. A back pressured request stays at the head of the queue.
  */
 import { errorString, isRetryable } from '@aeron/client';
 import { type PendingCall, PendingCalls, RETRY_SOON } from '@aeron/client/internal';
@@ -14,7 +14,7 @@ export interface QueuedArchiveRequest {
   /** Offers the request once. @returns the result of `Publication.offer`. */
   readonly offer: () => number;
   readonly timeoutNs: number;
-  /** The number of descriptors that a listing may still receive; undefined for other requests. */
+  /** For a listing request, the number of descriptors that may still arrive. Undefined for other requests. */
   remainingCount: number | undefined;
 }
 
@@ -29,9 +29,9 @@ export class ArchiveRequestQueue {
   /** Keyed by correlation id. */
   readonly #entries: PendingCalls<Entry>;
   readonly #unsentEntries = new Set<Entry>();
-  /** Listings queued until `#listing` ends. They precede every request in `#unsentEntries`. */
+  /** Listing requests that wait for `#listing` to finish. They are sent before any request in `#unsentEntries`. */
   readonly #deferredListings = new Set<Entry>();
-  /** The listing that the archive is working on. */
+  /** The listing request that was sent and has not finished yet. */
   #listing: Entry | undefined;
 
   /** @param maxAttempts the number of offers after which a request fails. */
@@ -82,7 +82,7 @@ export class ArchiveRequestQueue {
     return this.#entries.get(correlationId);
   }
 
-  /** Restarts the timeout of a listing that has made progress. */
+  /** Restarts the timeout of a listing request, after one of its descriptors has arrived. */
   extendDeadline(correlationId: number | bigint): void {
     const entry = this.#entries.get(correlationId);
     if (entry !== undefined) {
@@ -138,7 +138,7 @@ export class ArchiveRequestQueue {
     try {
       result = entry.offer();
     } catch (error) {
-      // Fails only this request, e.g. if it is too long. Throwing would abort the poll that serves all requests.
+      // Fail only this request, which may just be too long. Throwing would abort the poll for all other requests too.
       this.#entries.fail(entry, isAeronError(error) ? error : new AeronError('AERON', String(error), { cause: error }));
       return true;
     }

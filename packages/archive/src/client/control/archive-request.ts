@@ -11,9 +11,9 @@ import type { RecordingSignalEvent } from './recording-descriptor.ts';
  * request.
  */
 export interface RequestObserver {
-  /** A recording or replication that the request started has changed its state. */
+  /** Called when a recording or replication that the request started changes its state. */
   readonly onSignal?: ((signal: RecordingSignalEvent) => void) | undefined;
-  /** The operation that the request started failed. */
+  /** Called when the archive accepted the request, but the operation failed later. */
   readonly onAsyncError?: ((error: ArchiveError) => void) | undefined;
   /** The control session is lost, so no further signal or error will arrive. */
   readonly onDisconnected?: (() => void) | undefined;
@@ -42,10 +42,10 @@ export const SESSION_REQUEST_OPTIONS: OptionKinds<ArchiveRequestOptions> = {
   onDone: Expect.function,
 };
 
-/** A sent request and its result. @typeParam Descriptor what the archive sends for each match of a listing. */
+/** A sent request and its result. @typeParam Descriptor the type of each result item, if the request is a listing. */
 export class ArchiveRequest<Descriptor = never> {
   readonly name: ArchiveRequestName;
-  /** Carried by every response to the request, and by signals and errors that follow from it later. */
+  /** Identifies the request in its responses, and in any signals and errors that the request causes later. */
   readonly correlationId: number;
   /** The descriptors that a listing has received so far. */
   readonly descriptors: Descriptor[] = [];
@@ -68,7 +68,7 @@ export class ArchiveRequest<Descriptor = never> {
     return name.charAt(0).toLowerCase() + name.slice(1);
   }
 
-  /** Whether there is a result or an error. */
+  /** Whether the request has succeeded or failed. */
   get isDone(): boolean {
     return this.#isDone;
   }

@@ -44,7 +44,9 @@ export interface ArchiveSessionListener {
   onRecordingSignal?(signal: RecordingSignalEvent): void;
   /** An operation failed after the archive had accepted its request. `error.correlationId` identifies the request. */
   onError?(error: ArchiveError): void;
-  /** The archive's disk is almost full, a recording stopped for lack of space, or there is space again. */
+  /**
+   * Called when the archive's disk is almost full, a recording stopped for lack of space, or space is available again.
+   */
   onStorageSpace?(space: StorageSpace): void;
   /** The connection was lost, or the archive closed the session. */
   onDisconnected?(): void;
@@ -62,7 +64,7 @@ export class ArchiveSession {
   archiveVersion = 0;
   readonly #stream: ControlStream;
   readonly #pending: ArchiveRequestQueue;
-  /** Maps replication ids to request correlation ids, because a replication's signals carry only its id. */
+  /** Maps each replication id to the correlation id of its request, because signals carry only the replication id. */
   readonly #replications = new Map<number | bigint, number | bigint>();
   /** Keyed by correlation id. */
   readonly #requestObservers = new Map<number | bigint, RequestObserver>();
@@ -116,7 +118,7 @@ export class ArchiveSession {
     return this.#state;
   }
 
-  /** The archive's last report about its disk; undefined if it has reported no problem. */
+  /** The archive's latest report on its free disk space. Undefined if it has never reported a problem. */
   get storageSpace(): StorageSpace | undefined {
     return this.#space;
   }
@@ -129,7 +131,7 @@ export class ArchiveSession {
     return this.#sharesDriver;
   }
 
-  /** @internal When the archive last sent something, such as a ping, by the monotonic clock. */
+  /** @internal The monotonic time at which the last message from the archive arrived. Pings count too. */
   get lastContactNs(): number {
     return this.#lastContactNs;
   }
@@ -152,7 +154,7 @@ export class ArchiveSession {
   /**
    * Makes a request. It is sent immediately if possible, and otherwise by `poll`.
    *
-   * @returns the request, which is done after some call of `poll`.
+   * @returns the request, which a later call of `poll` completes.
    * @throws AeronError INVALID_ARGUMENT for a field that the request can't hold.
    */
   request<Name extends ArchiveRequestName>(
@@ -269,7 +271,7 @@ export class ArchiveSession {
         );
         (this.#observerFor(correlationId)?.onAsyncError ?? this.listener.onError)?.(error);
       }
-      return; // anything else is ignored, such as a duplicate response to the connect request
+      return; // ignore any other unexpected response, such as a duplicate connect response
     }
     const { request, remainingCount } = pending;
     this.#pending.remove(correlationId);
@@ -281,7 +283,7 @@ export class ArchiveSession {
     } else if (code === ControlResponseCode.ERROR) {
       request.fail(toArchiveError(message, archiveErrorCode(message.relevantId), request.operation));
     } else if (Number.isFinite(remainingCount)) {
-      request.succeed(0n); // the end of a listing that found fewer than were requested
+      request.succeed(0n); // a listing ended with fewer results than were requested
     } else {
       const isRecording = code === ControlResponseCode.RECORDING_UNKNOWN;
       request.fail(

@@ -50,7 +50,7 @@ export class AsyncConnect {
   #archiveId: ArchiveRequest | undefined;
   #isDone = false;
 
-  /** @param connectResponseTimeoutNs shortens the wait for the response to the connect request. */
+  /** @param connectResponseTimeoutNs the timeout for the connect response, if shorter than `messageTimeoutNs`. */
   constructor(aeron: Aeron, config: ArchiveClientConfig, connectResponseTimeoutNs = Number.POSITIVE_INFINITY) {
     checkArgument('aeron', aeron, ExpectObject.aeron);
     checkArgument('config', config, ExpectObject.clientConfig);
@@ -70,7 +70,7 @@ export class AsyncConnect {
     return this.#handshake?.step ?? 'ADD_STREAMS';
   }
 
-  /** @internal The deadline for the next `poll`. Waiting steps need no polling, because events wake the thread. */
+  /** @internal The deadline for the next `poll`. The AWAIT_ steps need no polling, because events wake the thread. */
   get nextPollNs(): number {
     const nextNs = this.#session?.nextPollNs ?? Number.POSITIVE_INFINITY;
     return this.step.startsWith('AWAIT_') ? Math.min(nextNs, this.#deadlineNs) : RETRY_SOON;
@@ -81,7 +81,8 @@ export class AsyncConnect {
    *
    * @returns the session once it is open; undefined until then.
    * @throws ArchiveError if the archive rejects the connection; RegistrationError if the media driver rejects a stream;
-   * AeronError TIMEOUT if one step takes longer than the message timeout. Everything is closed then.
+   *   AeronError TIMEOUT if one step takes longer than the message timeout. After any of these errors, the streams are
+   *   closed.
    */
   poll(): ArchiveSession | undefined {
     try {
@@ -162,7 +163,8 @@ export class AsyncConnect {
       withFields`controlRequestChannel=${channels.request} controlRequestStreamId=${settings.controlRequestStreamId}`,
       withFields`controlResponseChannel=${channels.response} controlResponseStreamId=${settings.controlResponseStreamId}`,
     ]);
-    // The NAT advice also applies to a rejection, because an archive that cannot reach the client times out first.
+    // Add the NAT advice to a rejection too: an archive that cannot reach the client times out before the client does,
+    // and rejects it.
     const hasResponseEndpoint = ChannelUri.parse(channels.response).containsKey('endpoint');
     const natAdvice = step === 'AWAIT_CONNECT_RESPONSE' && hasResponseEndpoint ? NAT_ADVICE : '';
     const rejection = this.#streams.publication?.rejection;
@@ -184,7 +186,7 @@ export class AsyncConnect {
   }
 }
 
-// The steps of connecting to an archive, each with the message for its timeout error.
+// The steps of connecting to an archive. Each has the message to report if that step times out.
 
 /**
  * The steps to a control session, with the numbers that Java Aeron gives them.
@@ -199,13 +201,13 @@ export const CONNECT_STEPS = /* @__PURE__ */ widenStrings({
   AWAIT_CONNECT_RESPONSE:
     'the connect request was sent, but no response arrived: the archive may be hung, overloaded or restarting. If the archive serves other clients, check that it can reach controlResponseChannel',
   SEND_CHALLENGE_RESPONSE: 'cannot send the challenge response: the archive is overloaded',
-  AWAIT_CHALLENGE_RESPONSE: "the archive's authenticator did not respond to the challenge response",
+  AWAIT_CHALLENGE_RESPONSE: "the challenge response was sent, but the archive's authenticator did not respond",
   AWAIT_ARCHIVE_ID_RESPONSE: 'the archive did not send its id: the archive is overloaded',
   DONE: '',
 } as const);
 
 const NAT_ADVICE =
-  ". An archive in a container or behind NAT may be unable to reach this client. If so, publish a second UDP port of the archive, and set controlResponseChannel to aeron:udp?control-mode=response|control=<archive's host name>:<that port>";
+  ". An archive in a container or behind NAT may be unable to reach this client. If so, expose a second UDP port of the archive, and set controlResponseChannel to aeron:udp?control-mode=response|control=<archive's host name>:<that port>";
 
 /** Name of a step. */
 export type ConnectStep = keyof typeof CONNECT_STEPS;

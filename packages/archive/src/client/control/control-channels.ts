@@ -13,8 +13,8 @@ export interface ControlChannels {
 }
 
 /**
- * Adds term length, MTU and sparseness where a channel does not set them, and chooses a response channel if none is
- * set.
+ * Adds the `term-length`, `mtu` and `sparse` parameters to each control channel that lacks them. Chooses a response
+ * channel if none is set.
  *
  * @throws ConfigurationError if no response channel can be chosen; AeronError INVALID_URI.
  */
@@ -29,7 +29,10 @@ export function controlChannels(settings: ArchiveClientSettings): ControlChannel
   return { request: withDefaults(request, settings), response: withDefaults(response, settings) };
 }
 
-/** Rejects an application stream that is an IPC control stream, whose messages the archive would read as requests. */
+/**
+ * Throws if an application stream is one of the IPC control streams, because its messages would be read as archive
+ * control messages.
+ */
 export function checkNotControlStream(
   { channels, settings }: { readonly channels: ControlChannels; readonly settings: ArchiveClientSettings },
   channel: string,

@@ -28,8 +28,8 @@ const MIN_VERSIONS: Partial<Record<ArchiveRequestName, number>> = {
 const FIRST_VERSION_WITH_REPLAY_AND_STOP = composeVersion(1, 12, 0);
 
 /**
- * The last of four steps that emulate `MaxRecordedPositionRequest` by alternately querying the recording position and
- * the stop position. Each is queried twice, because the recording may stop or be extended in between.
+ * The index of the last of four queries that emulate `MaxRecordedPositionRequest`. They alternate between the recording
+ * position and the stop position. Each is queried twice, because the recording may stop or be extended in between.
  */
 const LAST_POSITION_STEP = 3;
 
@@ -39,7 +39,10 @@ export function requiredVersion(name: ArchiveRequestName, fields: object): numbe
   return stopsAtEnd ? FIRST_VERSION_WITH_REPLAY_AND_STOP : (MIN_VERSIONS[name] ?? 0);
 }
 
-/** Emulates a request that the archive is too old for, or else fails it with the required version. */
+/**
+ * Emulates a request that the archive is too old to support. If it can't be emulated, fails it with an error that names
+ * the required version.
+ */
 export function emulateForLegacyArchive(
   session: LegacySession,
   request: ArchiveRequest<unknown>,

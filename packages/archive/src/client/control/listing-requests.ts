@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Defines which requests count as listings. An archive responds to most listings with one descriptor per match. While
- * it is sending one listing, it rejects any other listing.
+ * Defines the listing requests: those whose response is a sequence of items, called descriptors. An archive responds to
+ * most listings with one descriptor per match. While it is sending one listing, it rejects any other listing.
  */
 
 import type { PositionReport } from '../../common/position-report.ts';
@@ -11,7 +11,7 @@ import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from './rec
 import type { RetentionResult } from './retention.ts';
 
 interface Descriptors {
-  /** This request is not a listing. Its whole response is one report. */
+  /** This request is not a listing, but its single `PositionReport` is returned as a descriptor. */
   AwaitPositionRequest: PositionReport;
   ReadFileRequest: Uint8Array;
   ReadTimesRequest: Uint8Array;
@@ -38,7 +38,7 @@ const MAX_DESCRIPTORS: {
     Math.max(maxAgeMs, maxBytes, maxCount) < 0 ? undefined : Number.POSITIVE_INFINITY,
   ListCorruptionRequest: ({ maxCount }) => (maxCount > 0 ? Number.POSITIVE_INFINITY : undefined),
   VerifyRecordingRequest: () => Number.POSITIVE_INFINITY,
-  ReadFileRequest: ({ length }) => Math.max(length, 1) + 1, // a chunk has at least one byte
+  ReadFileRequest: ({ length }) => Math.max(length, 1) + 1, // an upper bound, because each chunk has at least one byte
   ReadTimesRequest: () => Number.POSITIVE_INFINITY,
   UpdateChannelRequest: () => Number.POSITIVE_INFINITY,
 };

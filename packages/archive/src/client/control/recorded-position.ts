@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Queries the position of a recording, with exponential backoff while the archive reports none. */
+/** Queries the recorded position of a recording. While the archive returns -1, it retries with exponential backoff. */
 
 import { NULL_VALUE } from '@aeron/client/low-level';
 import { Backoff } from '@aeron/core/internal';
@@ -7,7 +7,7 @@ import type { ArchiveRequest } from './archive-request.ts';
 import type { ArchiveSession } from './archive-session.ts';
 
 export class RecordedPosition {
-  /** The archive's last response; -1 before the first one. */
+  /** The latest recorded position that the archive returned. -1 until it has returned one. */
   position = NULL_VALUE;
   readonly #session: ArchiveSession;
   readonly #recordingId: number;
@@ -20,7 +20,10 @@ export class RecordedPosition {
     this.#recordingId = recordingId;
   }
 
-  /** Sends a request when due, or checks its response. @returns whether `position` was updated. */
+  /**
+   * Checks the pending request, or sends a new one once the backoff has passed. @returns whether `position` was
+   * updated.
+   */
   poll(nowNs: number): boolean {
     if (this.#request === undefined) {
       if (nowNs >= this.#nextRequestNs) {

@@ -24,13 +24,13 @@ type RequestFields = 'controlSessionId' | 'correlationId';
 export type RecordingDescriptor = Omit<RecordingDescriptorFields, RequestFields>;
 
 /**
- * A subscription by which the archive records.
+ * A subscription that the archive uses to record a stream.
  *
  * @source aeron-archive/RecordingSubscriptionDescriptorConsumer
  */
 export type RecordingSubscriptionDescriptor = Omit<RecordingSubscriptionDescriptorFields, RequestFields>;
 
-/** A copy of the message, without the ids of the request. */
+/** Copies a descriptor message, omitting `controlSessionId` and `correlationId`. */
 export function copyDescriptor(message: RecordingDescriptorFlyweight): RecordingDescriptor;
 export function copyDescriptor(message: RecordingSubscriptionDescriptorFlyweight): RecordingSubscriptionDescriptor;
 export function copyDescriptor(
@@ -40,19 +40,19 @@ export function copyDescriptor(
   return descriptor;
 }
 
-// Signals of an archive about the recordings and replications of a client.
+// The signals with which an archive notifies a client of changes to its recordings and replications.
 
 /** Name of a signal, such as `START`. */
 export type RecordingSignalName = keyof typeof RecordingSignal;
 
 /** A change of a recording or a replication that this client has requested. */
 export interface RecordingSignalEvent {
-  /** UNKNOWN for a signal that only newer versions know. */
+  /** The signal's name. UNKNOWN if a newer archive sent a signal that this client does not recognise. */
   readonly signal: RecordingSignalName | 'UNKNOWN';
   readonly recordingId: number;
-  /** The archive's subscription; -1 if none is involved. */
+  /** The id of the archive's recording subscription. -1 if the signal does not concern one. */
   readonly subscriptionId: number;
-  /** Position of the recording; -1 if none is involved. */
+  /** The position of the recording. -1 if the signal has no position. */
   readonly position: number;
   /** Correlation id of the request that caused the signal. For a replication it is the replication id. */
   readonly correlationId: number | bigint;

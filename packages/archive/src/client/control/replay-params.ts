@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Optional parameters of replay and replication requests, and the request fields that they become. */
+/** The optional parameters of replay and replication requests, and their conversion to request fields. */
 import { ChannelUri, MAX_POSITION, NULL_VALUE } from '@aeron/codecs/internal';
 import { Expect, INT32_MAX, type OptionKinds, parseDurationNs, type Size, toByteCount } from '@aeron/core/internal';
 import type { ArchiveRequestFields } from './archive-proxy.ts';
@@ -17,17 +17,20 @@ export const REPLAY_ALL_AND_STOP = -2;
  * @source aeron-archive/ReplayParams
  */
 export interface ReplayParams {
-  /** Position to start at; the start of a frame. By default the start of the recording. */
+  /** The position to start at, which must be the start of a frame. By default the start of the recording. */
   readonly position?: number | undefined;
   /** Bytes to replay, {@link REPLAY_ALL_AND_FOLLOW} (the default) or {@link REPLAY_ALL_AND_STOP}. */
   readonly length?: number | undefined;
   /** The id of a counter in the archive's media driver. The replay never goes beyond the position in that counter. */
   readonly boundingLimitCounterId?: number | undefined;
-  /** The maximum size of one read by the archive. By default the archive uses its own setting. */
+  /** The maximum size of one file read by the archive. By default the archive uses its own setting. */
   readonly fileIoMaxLength?: Size | undefined;
   /** The token for a replay over a response channel, as returned for a `ReplayTokenRequest`. By default none. */
   readonly replayToken?: bigint | undefined;
-  /** Identifies the subscription that receives the replay. `startReplay` needs it on a response channel. */
+  /**
+   * The registration id of the subscription that receives the replay. `startReplay` requires it if the replay channel
+   * has `control-mode=response`.
+   */
   readonly subscriptionRegistrationId?: number | undefined;
 }
 
@@ -39,13 +42,13 @@ export interface ReplayParams {
 export interface ReplicationParams {
   /** The position at which to stop. By default it is the end of the source recording, which may still grow. */
   readonly stopPosition?: number | undefined;
-  /** The recording to extend. By default a new one. */
+  /** The recording to extend in the destination archive. By default a new recording is created. */
   readonly dstRecordingId?: number | undefined;
   /** Destination of the live stream to join once the copy has caught up. By default none. */
   readonly liveDestination?: string | undefined;
-  /** The channel on which the copying archive receives. By default that archive uses its own setting. */
+  /** The channel on which the destination archive receives the data. By default that archive uses its own setting. */
   readonly replicationChannel?: string | undefined;
-  /** Tags of the copying archive's subscription. By default that archive chooses them. */
+  /** The tags of the destination archive's subscription. By default that archive chooses them. */
   readonly channelTagId?: bigint | number | undefined;
   readonly subscriptionTagId?: bigint | number | undefined;
   /** The maximum size of one read by the source archive. By default that archive uses its own setting. */
@@ -57,10 +60,7 @@ export interface ReplicationParams {
   readonly replicationSessionId?: number | undefined;
   /** The credentials for the source archive. */
   readonly encodedCredentials?: Uint8Array | undefined;
-  /**
-   * The channel on which the source archive responds. By default, the archive that makes the copy takes it from its own
-   * settings.
-   */
+  /** The channel on which the source archive responds. By default the destination archive uses its own setting. */
   readonly srcResponseChannel?: string | undefined;
 }
 
@@ -95,7 +95,7 @@ const NO_BYTES = new Uint8Array(0);
 
 type ReplayFields = Omit<ArchiveRequestFields<'BoundedReplayRequest'>, 'correlationId'>;
 
-/** The fields of a replay request, for both its kinds: with and without a limit counter. */
+/** Builds the fields of a `ReplayRequest` or a `BoundedReplayRequest`. */
 export function replayFields(
   recordingId: number,
   replayChannel: string,
@@ -125,12 +125,12 @@ function withNumericLinger(replayChannel: string): string {
   return uri.toString();
 }
 
-/** The name of the request for these fields. */
+/** Returns `BoundedReplayRequest` if the fields have a limit counter, and otherwise `ReplayRequest`. */
 export function replayRequestName({ limitCounterId }: ReplayFields): 'ReplayRequest' | 'BoundedReplayRequest' {
   return limitCounterId === WITHOUT_LIMIT ? 'ReplayRequest' : 'BoundedReplayRequest';
 }
 
-/** The fields of a replication request, apart from the source. */
+/** Builds the fields of a replication request, except those that identify the source archive and recording. */
 export function replicationFields(params: ReplicationParams) {
   return {
     dstRecordingId: params.dstRecordingId ?? NULL_VALUE,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Promises for the requests of a session. */
+/** A promise-based wrapper around the polled requests of an archive session. */
 import { checkOptions, NS_PER_MS, toMilliseconds, WAIT_OPTIONS } from '@aeron/core/internal';
 import type { ArchiveWaitOptions } from './archive-operations.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
@@ -21,7 +21,7 @@ export function checkAwaitedRequest(
   checkOptions('options', options, REQUEST_OPTIONS);
 }
 
-/** Makes a request. @returns the request when it has succeeded. Rejects with its error or the reason of the signal. */
+/** Sends a request. @returns the completed request. Rejects with the request's error or the signal's abort reason. */
 export function requestAsync<Name extends ArchiveRequestName>(
   session: ArchiveSession,
   name: Name,

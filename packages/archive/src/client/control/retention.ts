@@ -15,21 +15,21 @@ import {
 } from '@aeron/core/internal';
 import type { ArchiveRequestFields } from './archive-proxy.ts';
 
-/** The limits of an archive's data. Set at least one. */
+/** The retention limits for an archive's recordings. Set at least one limit. */
 export interface RetentionOptions {
   /** Segments whose last write is older than this are deleted. */
   readonly maxAgeMs?: Duration | undefined;
   /** The oldest segments are deleted until all recordings together are at most this many bytes. */
   readonly maxBytes?: Size | undefined;
-  /** While there are more recordings than this, the stopped ones with the oldest last write are deleted. */
+  /** If there are more recordings than this, stopped recordings are deleted, least recently written first. */
   readonly maxCount?: number | undefined;
   /** Only recordings of this stream are counted and deleted. Default: all streams. */
   readonly streamId?: number | undefined;
-  /** Deletes nothing, and only returns what is beyond the limits. */
+  /** Deletes nothing, and only returns what would be deleted. */
   readonly dryRun?: boolean | undefined;
 }
 
-/** The part of one recording that is beyond the limits. */
+/** The part of one recording that exceeds the retention limits. */
 export interface RetentionResult {
   readonly recordingId: number;
   /** The end of the range that exceeds the retention limits. Undefined if the whole recording exceeds them. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The progress of a named consumer, and its storage. */
+/** Checkpoints, which record the progress of a named consumer, and the files that store them. */
 import { delay } from '@aeron/client/internal';
 import {
   AeronError,
@@ -24,8 +24,9 @@ const SYNC_POLL_MS = 1;
 export const MAX_CONCURRENT_SAVES = 16;
 
 /**
- * The progress of a consumer, as plain data. A checkpoint identifies its recording by details that also hold for a copy
- * of the recording, so the consumer can continue in another archive that has such a copy.
+ * The progress of a consumer, as plain data. A checkpoint identifies its recording by stream id, initial term id and
+ * start time. A copy of the recording has the same values, so the consumer can continue in another archive that has a
+ * copy.
  */
 export interface Checkpoint {
   /** The id of the recording in the archive from which the consumer last read. */
@@ -36,7 +37,7 @@ export interface Checkpoint {
   readonly startTimestamp: number;
   /** The end position of the last consumed message. */
   readonly position: number;
-  /** Hashes of the last messages before `position`. They show whether the recording still has the same data there. */
+  /** Hashes of the last messages before `position`, to detect whether those messages were later overwritten. */
   readonly fingerprint: Fingerprint;
 }
 
@@ -54,7 +55,7 @@ function checkpointFileName(name: string): string {
   return escapeCapitals(encodeURIComponent(name).replace(/%../g, (code) => code.toLowerCase()));
 }
 
-/** A consumer's checkpoint file, which is replaced atomically, and its lock file. */
+/** A consumer's checkpoint file and lock file. Each save replaces the checkpoint file atomically. */
 export class CheckpointFile {
   readonly path: string;
   readonly #name: string;
@@ -77,7 +78,7 @@ export class CheckpointFile {
    * because each save replaces the checkpoint file.
    *
    * @param warn is called if the file system does not support locks.
-   * @throws ConfigurationError if another loop already consumes under this name.
+   * @throws ConfigurationError if another consumer with this name is running.
    */
   lock(warn: (error: Error) => void): OpenFile {
     this.#createDirectory();

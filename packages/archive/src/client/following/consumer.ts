@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A consumer follows one recording, also when the recording stops and is extended later. It locks a name, and stores
- * its progress under that name. See docs/internals/archive.md#readers-and-copies.
+ * A consumer follows one recording, even if the recording stops and is extended later. The consumer locks its name, and
+ * stores its progress under that name. See docs/internals/archive.md#readers-and-copies.
  */
 import type { Message } from '@aeron/client';
 import {
@@ -42,7 +42,10 @@ const IDENTITY_FIELDS = ['streamId', 'initialTermId', 'startTimestamp'] as const
 
 /** The options of `ArchiveClient.consume`. */
 export interface ConsumeOptions extends FollowListener, ReplayAddress {
-  /** Identifies the consumer, which resumes from this name's last checkpoint. A name belongs to one recording. */
+  /**
+   * The consumer's name. The consumer resumes from the last checkpoint saved under this name. Each name can be used
+   * with only one recording.
+   */
   readonly name: string;
   /**
    * A new consumer starts with the oldest message (`start`, the default), with what is recorded from now on (`now`), or
@@ -94,7 +97,7 @@ export class Consumer implements AsyncIterable<Message> {
   readonly #options: ConsumeOptions;
   readonly #file: CheckpointFile;
   readonly #saves: SaveQueue;
-  /** Undefined until the loop starts. */
+  /** The starting checkpoint and the message stream. Undefined until iteration starts. */
   #reading: { readonly start: Checkpoint; readonly stream: MessageStream } | undefined;
   /** The latest save; undefined before the first one. */
   #savePromise: Promise<void> | undefined;
@@ -162,7 +165,7 @@ export class Consumer implements AsyncIterable<Message> {
     }
     const descriptor = await this.#client.listRecording(recordingId, { signal });
     if (descriptor === undefined) {
-      const advice = `To continue with another recording, choose another name, or ${this.#advice.replace('To continue, ', '')}`;
+      const advice = `To continue with another recording, choose another consumer name, or ${this.#advice.replace('To continue, ', '')}`;
       throw recordingNotFound(recordingId, stored && advice);
     }
     if (stored === undefined) {
@@ -180,7 +183,7 @@ export class Consumer implements AsyncIterable<Message> {
       throw recordingRewritten(withFields`recordingId=${recordingId} ${differences}`, this.#advice);
     }
     const details = withFields`name=${name} recordingId=${recordingId} expected=${stored.recordingId}`;
-    const advice = `Use a separate consumer name for each recording. If the consumer is done with the other recording: ${this.#advice}`;
+    const advice = `Use a separate consumer name for each recording. The name can be reused once the other recording is no longer needed. ${this.#advice}`;
     throw new ConfigurationError(withFields`the consumer name belongs to another recording: ${details}. ${advice}`);
   }
 
@@ -197,7 +200,7 @@ export class Consumer implements AsyncIterable<Message> {
     return checkpointAt({ recordingId, streamId, initialTermId, startTimestamp }, position, fingerprint);
   }
 
-  /** Computes the fingerprint at `end`, reading from the start of its term: the nearest known frame boundary. */
+  /** Computes the fingerprint at `end`. Reads from the start of the term, which is the nearest known frame boundary. */
   async #fingerprintAt(descriptor: RecordingDescriptor, end: number): Promise<Fingerprint> {
     const { recordingId, startPosition, termBufferLength } = descriptor;
     const { replayChannel, replayStreamId, signal } = this.#options;
@@ -254,7 +257,7 @@ export class Consumer implements AsyncIterable<Message> {
 
   /**
    * Saves the checkpoint. The position is read only when the save runs, so one queued save is enough. The first save
-   * skips the queue, because without it a consumer that starts at `now` would miss messages after a crash.
+   * skips the queue: if a consumer that starts at `now` crashed before its first save, it would miss messages.
    */
   async #save(getCheckpoint: () => Checkpoint): Promise<void> {
     const { loadCheckpoint, onError = this.#client.config.errorHandler } = this.#options;

@@ -11,9 +11,14 @@ import { AtomicBuffer, type Task } from '@aeron/core/internal';
 import { crc32c } from '../../checksum/checksum.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
 
-/** Messages that end in the same block form a span. Terms are multiples of a block, so a purge never splits a span. */
+/**
+ * Messages that end in the same block of this length are hashed together, as one span. A term length is a multiple of
+ * the block length, so a purge never splits a span.
+ */
 const BLOCK_LENGTH = 16 * 1024;
-/** Messages of at least this length are hashed natively. Stored checkpoints depend on this value. */
+/**
+ * Messages of at least this length are hashed with CRC-32C. Changing this value would invalidate stored checkpoints.
+ */
 const LONG_MESSAGE_LENGTH = 1024;
 const FRAGMENT_LIMIT = 1000;
 
@@ -24,7 +29,7 @@ export type MessageSpan = readonly [start: number, end: number, hash: number];
 export interface Fingerprint {
   /** The session id of the image that delivered the last message. */
   readonly sessionId: number;
-  /** Up to two spans, oldest first. There is none before the first message. */
+  /** The last two spans at most, oldest first. Empty until the first message is read. */
   readonly spans: readonly MessageSpan[];
 }
 
@@ -33,7 +38,7 @@ export class RunningFingerprint {
   sessionId = 0;
   #previousSpan: MessageSpan | undefined;
   #start = 0;
-  /** 0 before the first message. */
+  /** The end position of the current span, or 0 before the first message. */
   #end = 0;
   #hash = 0;
   #blockEnd = 0;
@@ -86,10 +91,11 @@ export function hashOfPayload(buffer: AtomicBuffer, offset: number, length: numb
 }
 
 /**
- * Reads the messages of the spans from a replay that begins at the first span, and compares their hashes.
+ * Reads the messages of the spans from a replay that begins at the first span, and compares their hashes with the
+ * stored hashes.
  *
- * @param unit whether the hashes cover whole messages or single fragments.
- * @returns whether the hashes match; undefined if the replay ended before that was known.
+ * @param unit whether the hashes cover reassembled messages or single fragments.
+ * @returns whether the hashes match, or undefined if the replay ended before the comparison was complete.
  */
 export function* compareSpans(
   image: Image,
@@ -105,7 +111,7 @@ export function* compareSpans(
   return true;
 }
 
-/** Reads a replay up to position `end`, and returns its payloads' hash; undefined if the replay closes earlier. */
+/** Reads a replay up to position `end`. @returns the hash of the payloads, or undefined if the replay ends earlier. */
 export function* hashReplay(
   image: Image,
   end: number,
@@ -129,7 +135,10 @@ export function* hashReplay(
   return hash;
 }
 
-/** Whether a replay was rejected for starting inside a frame. Older Java archives have no error code for that. */
+/**
+ * Whether a replay was rejected for starting inside a frame. Matches the error text, because older Java archives have
+ * no error code for this case.
+ */
 export function isWithinFrame(error: unknown): boolean {
   return error instanceof ArchiveError && error.message.includes('does not point to a valid frame');
 }

@@ -22,10 +22,10 @@ export const FOLLOW_FAILURES = /* @__PURE__ */ widenStrings({
   INVALID_START_POSITION:
     'The recording does not contain the next position to read: the recording was truncated or purged, or never contained that position.',
   RECORDING_REWRITTEN:
-    'The archive no longer contains the most recently read messages: the archive was restored, replaced or lost power, or the recording was truncated.',
+    'The archive no longer contains the most recently read messages: the archive lost power, the archive was restored or replaced, or the recording was truncated.',
 } as const);
 
-/** Name of a reason. */
+/** The name of a reason why reading a recording can't continue. */
 export type FollowFailure = keyof typeof FOLLOW_FAILURES;
 
 const REASONS: { readonly [Code in ArchiveErrorCode]?: FollowFailure } = {
@@ -33,11 +33,11 @@ const REASONS: { readonly [Code in ArchiveErrorCode]?: FollowFailure } = {
   UNKNOWN_RECORDING: 'RECORDING_NOT_FOUND',
 };
 
-/** Transient rejections. */
+/** The archive rejects a request with these codes while it is busy, so a retry may succeed. */
 const TRANSIENT_ERROR_CODES: readonly ArchiveErrorCode[] = ['MAX_REPLAYS', 'ACTIVE_LISTING'];
 
 /**
- * Reading a recording can't continue without a gap.
+ * Thrown if reading a recording can't continue without skipping messages.
  *
  * @source aeron-archive/PersistentSubscriptionException
  */
@@ -53,7 +53,7 @@ export class FollowError extends AeronError {
 
 export function recordingRewritten(details: MessageText, advice: string): FollowError {
   const problem = 'the archive no longer contains the most recently read messages, so data would be skipped';
-  const causes = 'The archive was restored, replaced or lost power, or the recording was truncated';
+  const causes = 'The archive lost power, the archive was restored or replaced, or the recording was truncated';
   return new FollowError('RECORDING_REWRITTEN', withFields`${problem}: ${details}. ${causes}. ${advice}`);
 }
 

@@ -31,9 +31,9 @@ export const FROM_LIVE = -2;
 
 /** Retry delay after a failure that may be temporary. */
 const RETRY_DELAY_MS = 100;
-/** Time between two checks of a stopped recording that may be extended. */
+/** The interval between checks for whether a stopped recording has been extended. */
 const STOPPED_INTERVAL_MS = 1000;
-/** After this many failed replays from the same position, the recording counts as corrupt. */
+/** After this many failed replays from the same position, the recording is considered corrupt. */
 const MAX_EMPTY_REPLAYS = 3;
 /** Minimum interval between retry warnings to the error handler, because retries can occur ten times a second. */
 const REPORT_INTERVAL_NS = 10_000_000_000;
@@ -49,8 +49,8 @@ export interface FollowListener {
   /** The live stream was lost. The missing data comes from the recording, as soon as possible. */
   onLiveLeft?(): void;
   /**
-   * Called when a step has failed and will be retried, and with LIVE_NOT_JOINED if the live stream does not arrive. If
-   * this callback is not set, the errors go to the client's error handler, at most once in 10 s. A
+   * Called when an operation has failed and will be retried. Also called with LIVE_NOT_JOINED if no data arrives from
+   * the live stream. If this callback is not set, the errors go to the client's error handler, at most once in 10 s. A
    * PersistentSubscription also calls it with its final failure; a `for await` loop throws that failure instead.
    */
   onError?(error: Error): void;
@@ -72,7 +72,7 @@ export class RecordingFollower {
   readonly #listener: FollowListener;
   readonly #recording: FollowedRecording;
   #trustsDriverDefaults: boolean;
-  /** The start of the current series of failed attempts while the archive was connected. */
+  /** When the current series of consecutive failures began. Only failures while the archive is connected count. */
   #failingSinceNs: number | undefined;
   #emptyReplayCount = 0;
   #nextReportNs = Number.NEGATIVE_INFINITY;
@@ -123,7 +123,8 @@ export class RecordingFollower {
   }
 
   /**
-   * Returns a fatal error if retries have failed for `reconnectTimeoutNs` with a connected archive that is not busy.
+   * Returns a fatal error if retries have failed for `reconnectTimeoutNs`, although the archive is connected and not
+   * busy.
    */
   #persistentFailure(session: ArchiveSession, cause: Error): FollowError | undefined {
     const isTransient = session !== this.#client.session || cause instanceof ArchiveError;
@@ -177,7 +178,7 @@ export class RecordingFollower {
     if (this.#needsReplay(descriptor.stopPosition)) {
       return yield* this.#replay(session, descriptor);
     }
-    this.#failingSinceNs = undefined; // the reader caught up, so start a new series
+    this.#failingSinceNs = undefined; // the reader has caught up, so earlier failures no longer count
     if (this.#options.live !== undefined) {
       yield* this.#awaitLive(session, descriptor, this.#options.live);
     } else {
@@ -199,7 +200,7 @@ export class RecordingFollower {
     }
   }
 
-  /** The parts of the fingerprint that have not been purged. */
+  /** Returns the fingerprint's spans whose data has not been purged from the recording. */
   #spansIn({ startPosition }: RecordingDescriptor): MessageSpan[] {
     return this.#stream.fingerprint.spans.filter(([start]) => start >= startPosition);
   }
@@ -254,7 +255,9 @@ export class RecordingFollower {
     return replay;
   }
 
-  /** Whether a replay was rejected only because the recording changed after it was described, e.g. by stopping. */
+  /**
+   * Whether a replay was rejected because `previous` is outdated, for example because the recording has since stopped.
+   */
   *#isRejectionStale(
     session: ArchiveSession,
     previous: RecordingDescriptor,
@@ -271,7 +274,10 @@ export class RecordingFollower {
     );
   }
 
-  /** Whether the session id is unchanged. It changes if the recording was extended just before the replay. */
+  /**
+   * Whether the recording still has the same session id. The id changes if the recording was extended just before the
+   * replay.
+   */
   *#hasSamePublisher(session: ArchiveSession, { sessionId }: RecordingDescriptor): Task<boolean, FollowState> {
     return (
       this.#options.live === undefined || (yield* this.#recording.describe(session, 'REPLAY')).sessionId === sessionId
@@ -330,14 +336,17 @@ export class RecordingFollower {
   }
 
   /**
-   * Whether a replay has ended. A new session also ends the replay, because the old image lingers after an archive
-   * restart.
+   * Whether a replay has ended. A new control session also counts as the end, because after an archive restart the old
+   * image stays open for a while.
    */
   #hasReplayEnded({ image }: Replay, session: ArchiveSession): boolean {
     return image.isClosed || image.isEndOfStream || (this.#client.session ?? session) !== session;
   }
 
-  /** Throws `failure` if replays repeatedly fail without progress. One failure may just mean a slow application. */
+  /**
+   * Throws `failure` if replays repeatedly fail without progress. A single failure is retried, because a slow
+   * application can cause it.
+   */
   #checkProgress(replayPosition: number, failure: ArchiveError | undefined): void {
     if (this.#stream.position > replayPosition) {
       this.#emptyReplayCount = 0;
@@ -349,7 +358,10 @@ export class RecordingFollower {
     }
   }
 
-  /** Whether at most a quarter of a term is unread, confirmed with a fresh position from the archive. */
+  /**
+   * Whether the reader is within a quarter of a term of the recording's end. Confirms this by querying the archive
+   * again.
+   */
   #isNearEnd(positionQuery: RecordedPosition, { termBufferLength }: RecordingDescriptor): boolean {
     const isNear = (): boolean => this.#stream.position >= positionQuery.position - termBufferLength / 4;
     return isNear() && positionQuery.poll(this.#nowNs) && isNear();
@@ -362,7 +374,10 @@ export class RecordingFollower {
     }
   }
 
-  /** Waits for the live stream when there is nothing to replay, and reads it unless the recording changes first. */
+  /**
+   * Waits for the live stream when there is nothing to replay, and then reads it. Returns early if the recording
+   * changes during the wait.
+   */
   *#awaitLive(session: ArchiveSession, descriptor: RecordingDescriptor, channel: LiveChannel): Task<void, FollowState> {
     const live = new LiveStream(session, channel, descriptor);
     let livePosition: number;
@@ -385,7 +400,7 @@ export class RecordingFollower {
     yield* this.#recording.awaitExtension(session, descriptor, livePosition);
   }
 
-  /** @returns the live image once it is not behind the reader; undefined if the recording changes first. */
+  /** @returns the live image once it has reached the reader's position, or undefined if the recording changes first. */
   *#awaitLiveImage(
     session: ArchiveSession,
     descriptor: RecordingDescriptor,
@@ -422,14 +437,14 @@ export class RecordingFollower {
 function replacedError({ recordingId }: RecordingDescriptor, other: Image, position: number): FollowError {
   const { sessionId, joinPosition } = other;
   const problem =
-    'another publisher replaced the recorded publisher on the live channel without extending its recording';
+    'another publisher replaced the recorded publisher on the live channel, but did not extend the recording';
   const details = withFields`recordingId=${recordingId} position=${position} liveSessionId=${sessionId} livePosition=${joinPosition}`;
   // This wording is Java Aeron's, because applications match on it.
   const javaMessage = `. The live stream joined at position ${joinPosition} which is earlier than last seen position ${position}`;
   return new FollowError('GENERIC', withFields`${problem}: ${details}${joinPosition < position ? javaMessage : ''}`);
 }
 
-/** Whether the media driver recovers lost data of this image. Otherwise it fills the gaps with padding. */
+/** Whether the media driver recovers lost data of this image. For an unreliable image, it fills gaps with padding. */
 function isReliable({ subscription, logBuffers }: Image): boolean {
   return (
     ChannelUri.parse(subscription.channel).isIpc || logBuffers.metadata.getUint8(LOG_METADATA_RELIABLE_OFFSET) !== 0
@@ -437,7 +452,7 @@ function isReliable({ subscription, logBuffers }: Image): boolean {
 }
 
 /**
- * The states of following a recording. The numbers are those of the state counter of a PersistentSubscription.
+ * The states of a reader that follows a recording. A PersistentSubscription shows these numbers in its state counter.
  *
  * @source aeron-archive/PersistentSubscription
  */
@@ -458,5 +473,5 @@ export const FOLLOW_STATES = {
   FAILED: 17,
 } as const;
 
-/** Name of a state. */
+/** The name of a state in `FOLLOW_STATES`. */
 export type FollowState = keyof typeof FOLLOW_STATES;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides whether a recording contains its reader's position. A reader can be ahead of the archive, because it has read
- * the live stream, or because the archive has lost power. The publisher may then send the same messages again, so the
- * reader waits for a limited time. See docs/internals/archive.md#a-recorded-feed.
+ * Decides whether a recording contains its reader's position. A reader can be ahead of the recording, because the
+ * reader has read the live stream, or because the archive has lost power. The publisher may then resend the missing
+ * messages, so the reader waits for a limited time. See docs/internals/archive.md#a-recorded-feed.
  */
 import {
   AeronError,
@@ -29,7 +29,7 @@ const QUERY_STATE = 'AWAIT_LIST_RECORDING_RESPONSE';
 type QueryTask<Result> = Task<Result, typeof QUERY_STATE>;
 
 const QUERY_INTERVAL_MS = 200;
-/** The time in which a connected publisher normally extends its recording. A longer wait is reported. */
+/** A connected publisher normally extends its recording within this time. A longer wait is reported as READER_AHEAD. */
 const EXPECTED_EXTENSION_DELAY_NS = 2_000_000_000;
 const REREAD_ADVICE = 'To continue, read the recording from its start, or from a time before the data was lost.';
 
@@ -41,13 +41,15 @@ export interface FollowOptions {
   /** The live stream to join. If left out, everything comes from the archive. */
   readonly live?: LiveChannel | undefined;
   /**
-   * The end: a position, or the end of the recording once it has stopped. By default there is no end, because a
-   * recording that has stopped may be extended.
+   * Where reading ends: at a position, or at the end of the recording once it has stopped. By default reading never
+   * ends, because a stopped recording may be extended.
    */
   readonly end?: number | 'stopped' | undefined;
-  /** The start time that the recording must have. By default it is the start time that the follower sees first. */
+  /**
+   * The start time that the recording must have. Defaults to the start time in the first descriptor that is fetched.
+   */
   readonly startTimestamp?: number | undefined;
-  /** Advice for errors, which tells the user how to continue if the recording does not have the next message. */
+  /** Text to append to errors. It tells the user how to continue if the next message is missing from the recording. */
   readonly advice?: string | undefined;
   /**
    * Whether the reader behaves as Java's PersistentSubscription does. It uses the replay channel as given. It fails if
@@ -73,7 +75,7 @@ export class FollowedRecording {
   readonly #onStalled: (error: Error) => void;
   #startTimestamp: number | undefined;
   #firstSession: ArchiveSession | undefined;
-  /** The last control session in which the recording had the reader's position. */
+  /** The last control session during which the recording contained the reader's position. */
   #intactSession: ArchiveSession | undefined;
 
   constructor(options: FollowOptions, stream: SplicedStream, onStalled: (error: Error) => void) {
@@ -83,7 +85,9 @@ export class FollowedRecording {
     this.#startTimestamp = options.startTimestamp;
   }
 
-  /** @throws FollowError if the recording is gone, or is not the expected one. */
+  /**
+   * Fetches the recording's descriptor. @throws FollowError if the recording was deleted, or is not the expected one.
+   */
   *describe<Step extends string>(session: ArchiveSession, step: Step): Task<RecordingDescriptor, Step> {
     const { recordingId, live, advice } = this.#options;
     const [descriptor] = (yield* awaitDone(step, session.request('ListRecordingRequest', { recordingId }))).descriptors;
@@ -166,7 +170,7 @@ export class FollowedRecording {
     return { descriptor, endPosition: recorded.position };
   }
 
-  /** Waits until the recording reaches `position`, or has not changed for too long. */
+  /** Waits until the recording reaches `position`, or has not changed for the time that `#maxWaitNs` returns. */
   *#awaitGrowth(session: ArchiveSession, first: Extent, position: number): QueryTask<Extent> {
     const { clock } = session.config.platform;
     let extent = first;
@@ -176,7 +180,7 @@ export class FollowedRecording {
       if (idleNs >= EXPECTED_EXTENSION_DELAY_NS && !isReported) {
         isReported = true;
         const text =
-          'the recording ends too early, so the reader is waiting for the publisher to resend the missing messages';
+          'the recording ends before the read position, so the reader is waiting for the publisher to resend the missing messages';
         this.#onStalled(new AeronError('READER_AHEAD', withFields`${text}: ${this.#details(extent)}`));
       }
       yield* pause(clock, QUERY_STATE, QUERY_INTERVAL_MS);
@@ -200,7 +204,7 @@ export class FollowedRecording {
 
   #prematureEndError(extent: Extent): FollowError {
     const { fingerprint, position } = this.#stream;
-    // A stored fingerprint has the recorded session id if its last message came from the live stream.
+    // If the last message came from the live stream, the stored fingerprint has the same session id as the recording.
     const wasLive = this.hasReadLive || fingerprint.sessionId === extent.descriptor.sessionId;
     if (wasLive && extent.endPosition >= this.recordedPosition) {
       return this.#notRecorded(extent, position);
@@ -209,7 +213,7 @@ export class FollowedRecording {
       ? this.rewritten(withFields`endPosition=${extent.endPosition}`)
       : this.#invalidPosition(
           extent,
-          'The position may belong to another recording, or predate a truncation or a restore',
+          'The position may belong to another recording, or the recording was truncated or restored since the position was saved',
         );
   }
 

@@ -17,7 +17,9 @@ export interface LiveChannel {
   readonly streamId: number;
 }
 
-/** How long the live channel must carry only other publications before one of them counts as having taken it over. */
+/**
+ * If the live channel carries only other publications for this long, the recorded publication is considered replaced.
+ */
 const TAKEOVER_NS = 2_000_000_000;
 
 export class LiveStream {
@@ -31,7 +33,7 @@ export class LiveStream {
   /** A subscription to all sessions of the live channel, used by `findOtherImage`. */
   #allSessions: PendingResource<Subscription> | undefined;
   #otherSinceNs: number | undefined;
-  /** When the image went missing. Infinite once that has been reported. */
+  /** When the live image went missing. Set to infinity after the warning, so that the warning is not repeated. */
   #missingSinceNs: number;
 
   constructor({ aeron, config }: ArchiveSession, { channel }: LiveChannel, descriptor: RecordingDescriptor) {
@@ -61,7 +63,10 @@ export class LiveStream {
     return recordedImage;
   }
 
-  /** Finds a publication that has taken over the live channel from the recorded one. Call `ignoreOthers` afterwards. */
+  /**
+   * Finds a publication that has replaced the recorded one on the live channel. Call `ignoreOthers` afterwards to close
+   * the subscription that this method adds.
+   */
   findOtherImage(): Image | undefined {
     this.#allSessions ??= addSubscription(this.#aeron, this.#channel, this.#descriptor.streamId);
     const images = this.#imagesOf(this.#allSessions);
@@ -83,7 +88,7 @@ export class LiveStream {
     this.#allSessions = undefined;
   }
 
-  /** Returns a warning if the image has been missing for the message timeout, once per outage. */
+  /** Returns a warning if the image has been missing for longer than `messageTimeoutNs`. Warns only once per outage. */
   pollWarning(): AeronError | undefined {
     if (this.#clock.nanoTime() - this.#missingSinceNs < this.#timeoutNs) {
       return undefined;
@@ -110,8 +115,8 @@ export class LiveStream {
   }
 
   /**
-   * Whether the image can be the recorded stream. The random initial term id identifies that stream, because the id
-   * does not change when a recording is extended.
+   * Whether the image may belong to the recorded stream. The initial term id identifies that stream, because the id is
+   * random and does not change when a recording is extended.
    */
   #hasRecordedPositions({ initialTermId, termBufferLength }: Image): boolean {
     return initialTermId === this.#descriptor.initialTermId && termBufferLength === this.#descriptor.termBufferLength;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Reads a recording and then continues with its live stream, without a gap. If the live stream is lost, the
- * subscription returns to the recording and later joins the live stream again. It works only while it is polled, and
- * never waits. Applications that run in the event loop use `ArchiveClient.replay` instead.
+ * subscription returns to the recording and later joins the live stream again. The subscription makes progress only
+ * while it is polled, and never blocks. Applications that run in the event loop use `ArchiveClient.replay` instead.
  *
  * @source aeron-archive/PersistentSubscription
  */
@@ -68,7 +68,7 @@ export class PersistentSubscription {
   readonly #task: Task<void, FollowState>;
   readonly #counters;
   readonly #events: ArchiveEvents;
-  /** The option values that each event carries. */
+  /** The options that are included in every logged event. */
   readonly #info;
   #state: FollowState = 'AWAIT_ARCHIVE_CONNECTION';
   #failure: FollowError | undefined;
@@ -82,7 +82,8 @@ export class PersistentSubscription {
     this.#onError = listener.onError?.bind(listener) ?? config.errorHandler;
     this.#aeron = aeron;
     this.#config = config;
-    // The live subscription belongs to this Aeron client, so the link must not replace the client.
+    // The live subscription belongs to this Aeron client, so `ArchiveLink` must not replace the client when it
+    // reconnects.
     this.#link = new ArchiveLink(aeron, { ...config, aeron }, { onConnectError: this.#onError });
     this.#stream = new PolledStream(startPosition);
     this.#events = findEvents(archiveEvents, config.platform);
@@ -168,7 +169,9 @@ export class PersistentSubscription {
     return this.#stream.position;
   }
 
-  /** Advances the state, and delivers whole messages. @returns the number of fragments read. */
+  /**
+   * Runs the subscription's state machine, and delivers reassembled messages. @returns the number of fragments read.
+   */
   poll(handler: FragmentHandler, fragmentLimit: number): number {
     checkPoll(handler, 'fragmentLimit', fragmentLimit);
     return this.controlledPoll((buffer, offset, length, header) => {
@@ -177,7 +180,7 @@ export class PersistentSubscription {
     }, fragmentLimit);
   }
 
-  /** Like `poll`, with a handler that controls the poll. */
+  /** Like `poll`, but the handler returns a `ControlledAction`, with which it can stop the poll. */
   controlledPoll(handler: ControlledFragmentHandler, fragmentLimit: number): number {
     checkPoll(handler, 'fragmentLimit', fragmentLimit);
     if (this.hasFailed || this.#isClosed) {
@@ -189,7 +192,7 @@ export class PersistentSubscription {
     return this.#state === stateBefore && !this.#isClosed ? this.#stream.poll(handler, fragmentLimit) : 0;
   }
 
-  /** Closes everything without waiting. Idempotent. */
+  /** Closes the subscription and releases its resources, without waiting. Idempotent. */
   close(): void {
     if (!this.#isClosed) {
       this.#isClosed = true;

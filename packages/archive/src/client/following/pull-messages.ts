@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Turns a polled source into an async iteration. Nothing is read before it is requested, so a slow application slows
- * down only the replay. It yields to the event loop about once a millisecond.
+ * Turns a polled source into an async iterator. Nothing is read before it is requested, so a slow application slows
+ * down only the replay. The iterator yields to the event loop about once a millisecond.
  */
 
 import type { Image, Message } from '@aeron/client';
@@ -12,7 +12,8 @@ import { hashOfMessage } from './fingerprint.ts';
 import { SplicedStream } from './spliced-stream.ts';
 
 /**
- * The initial backoff of an idle loop. The loop must poll, because the source's timers and promises cause no wake-up.
+ * The initial backoff while no messages arrive. The loop must poll, because the source's timers and promises don't wake
+ * it.
  */
 const INITIAL_BACKOFF_NS = 1_000_000;
 const MAX_BACKOFF_NS = 20_000_000;
@@ -20,9 +21,11 @@ const MAX_BACKOFF_NS = 20_000_000;
 export interface MessageSource {
   /** Returns the next message, if there is one. The previous message then counts as processed. */
   read(): Message | undefined;
-  /** The number of fragments in the last `read`. A large message needs several reads, and each is progress. */
+  /**
+   * The number of fragments that the last `read` consumed. It shows progress while a large message is still incomplete.
+   */
   readonly fragmentsRead: number;
-  /** Whether the messages come from the live stream, which needs no archive. */
+  /** Whether the messages come from the live stream. If so, reading continues even if the archive is unavailable. */
   readonly isLive: boolean;
   /** Does the source's non-blocking background work. @returns false if there will be no more messages. */
   work(): boolean;
@@ -92,7 +95,8 @@ function nextIteration(waiter: Waiter, wasIdle: boolean, mustPoll: boolean): Pro
   });
 }
 
-// Reads whole messages. If an image is lost within a message, the next image delivers that message again.
+// Reads reassembled messages. If an image closes in the middle of a message, that message is read again from the next
+// image.
 
 export class MessageStream extends SplicedStream {
   /** The number of fragments that the last `read` consumed. */

@@ -24,23 +24,23 @@ export interface ReplayAddress {
   readonly replayStreamId?: number | undefined;
 }
 
-/** The range of a recording to read, and the way to read it. */
+/** Which range of a recording to read, and how to read it. */
 export interface RecordingMessagesOptions extends FollowListener, ReplayAddress {
   /**
-   * Where to start: `start` (the default), `live` for the next message that is published, the end position of the last
-   * message that was read, or a point in time (see `getPositionAtTime`). If you give a position, nothing checks that
-   * the recording still has the same data before it. `consume` does check that for its stored position.
+   * Where to start reading: `start` (the default), `live` for the next message that is published, a `Date` (see
+   * `getPositionAtTime`), or the end position of the last message that you read. With a position, nothing checks that
+   * the recording's earlier data is still what you read. `consume` does check that for its checkpoint.
    */
   readonly from?: number | 'start' | 'live' | Date | undefined;
   /**
-   * Where the loop ends: at a given position, or according to one of three keywords. `now` ends at the current recorded
-   * position. `stopped` ends when the recording has stopped and everything was read. `never` keeps waiting even then,
-   * because the recording may be extended. The default is `never` with `live` or `from: 'live'`, and otherwise `now`.
+   * Where the iteration ends: a position or a keyword. `now` ends at the current recorded position. `stopped` ends when
+   * the recording has stopped and everything was read. `never` keeps waiting even then, because the recording may be
+   * extended. The default is `now`, or `never` if the `live` option is set or `from` is `'live'`.
    */
   readonly end?: number | 'now' | 'stopped' | 'never' | undefined;
   /**
-   * The live stream. The loop switches to it once it has read all older data. By default everything comes from the
-   * archive. That is also the case if the loop ends at a position or `now`.
+   * The live stream. The iteration switches to it after it has read all older data from the archive. Without this
+   * option, all data comes from the archive. The option is ignored if `end` is a position or `now`.
    */
   readonly live?: LiveChannel | undefined;
   /**
@@ -93,7 +93,7 @@ export async function* recordingMessages(
 ): AsyncGenerator<Message, undefined> {
   const { copy = false, signal } = options;
   const address = replayAddress(client, options);
-  // Ignores the live stream if there is an end position, because only a replay can stop there.
+  // Ignore the live stream if there is an end position, because only a replay can stop at a position.
   const live = typeof options.end === 'number' || options.end === 'now' ? undefined : options.live;
   const stream = new MessageStream(await startPosition(client, recordingId, { ...options, live }));
   const end = await resolveEndPosition(client, recordingId, options);
@@ -113,7 +113,7 @@ export async function* recordingMessages(
   return yield* pullMessages(client, source, signal);
 }
 
-/** Returns the address at which the archive replays to this client. */
+/** Returns the channel and stream id on which the archive replays to this client. */
 export function replayAddress(
   { config }: ArchiveAccess,
   { replayChannel, replayStreamId }: ReplayAddress,

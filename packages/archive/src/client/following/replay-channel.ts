@@ -17,7 +17,7 @@ export function chooseReplayChannel({ response }: ControlChannels): string {
     : `aeron:udp?endpoint=${endpoint}${security}`;
 }
 
-/** @throws AeronError INVALID_ARGUMENT if the archive could not replay to such a channel; INVALID_URI. */
+/** Validates a replay channel. @throws AeronError INVALID_ARGUMENT if the archive cannot replay to it; INVALID_URI. */
 export function checkReplayChannel(replayChannel: string, { request }: ControlChannels): void {
   const uri = ChannelUri.parse(replayChannel);
   const details = withFields`replayChannel=${replayChannel} controlRequestChannel=${request}`;

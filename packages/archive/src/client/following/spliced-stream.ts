@@ -11,7 +11,7 @@ import { type Fingerprint, hashOfPayload, RunningFingerprint } from './fingerpri
 const SKIP_LIMIT = 100;
 const skipFragment = (): void => undefined;
 
-/** Skips some of the fragments before a position. @returns whether none is left. */
+/** Skips up to `SKIP_LIMIT` fragments before `position`. @returns whether the image has reached `position`. */
 export function skipTo(image: Image, position: number): boolean {
   if (image.position < position) {
     image.boundedPoll(skipFragment, position, SKIP_LIMIT);
@@ -22,7 +22,7 @@ export function skipTo(image: Image, position: number): boolean {
 export class SplicedStream {
   /** The end position of the last read; negative before the first position is known. */
   position: number;
-  /** Identifies the messages before `position`. */
+  /** A fingerprint of the messages before `position`, which identifies the data that was read. */
   readonly fingerprint: RunningFingerprint;
   replay: Image | undefined;
   live: Image | undefined;
@@ -32,7 +32,7 @@ export class SplicedStream {
     this.fingerprint = new RunningFingerprint(fingerprint);
   }
 
-  /** Whether the live stream can be read from here. */
+  /** Whether the live image is exactly at `position`, so that reading can switch to it. */
   get hasReachedLive(): boolean {
     return this.live !== undefined && this.live.position === this.position;
   }
@@ -53,7 +53,7 @@ export class SplicedStream {
   }
 }
 
-/** Passes whole messages to a handler. A message's fragments may span the replay image and the live image. */
+/** Passes reassembled messages to a handler. A message's fragments may span the replay image and the live image. */
 export class PolledStream extends SplicedStream {
   #handler: ControlledFragmentHandler = () => ControlledAction.ABORT;
   /** The position at which the first read started. Later reads can begin in the middle of a message. */

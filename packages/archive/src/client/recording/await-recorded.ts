@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Asks an archive whether positions are recorded, or would survive a power failure. All waits for one recording share
- * their requests. See docs/internals/archive.md#syncs.
+ * Waits until a position is recorded, or is durable (would survive a power failure), by querying the archive.
+ * Concurrent waits on one recording share their requests. See docs/internals/archive.md#syncs.
  */
 
 import { delay, type PendingCall, PendingCalls } from '@aeron/client/internal';
@@ -14,7 +14,7 @@ import type { ArchiveSession } from '../control/archive-session.ts';
 
 /** An archive responds to `AwaitPositionRequest` within about a second, even if the position has not been reached. */
 const MAX_LONG_POLL_MS = 1200;
-/** The initial backoff after a response that is below the awaited position. */
+/** The initial retry delay when the archive reports a position that is below the awaited one. */
 const INITIAL_BACKOFF_MS = 1;
 const MAX_BACKOFF_MS = 50;
 
@@ -31,7 +31,7 @@ interface Waiter extends PendingCall {
   resolve(ack: PositionAck): void;
 }
 
-/** Whether the archive of a session knows `AwaitPositionRequest`. */
+/** For each session, whether its archive supports `AwaitPositionRequest`. */
 const supportBySession = new WeakMap<ArchiveSession, boolean>();
 
 /** The highest durability level that an archive supports. Assumed to be `durable` until a probe shows otherwise. */
@@ -49,21 +49,25 @@ export function positionTimeoutError(
   return new AeronError('TIMEOUT', withFields`not ${durability} in time: ${details}`);
 }
 
-/** The waits of one control session for positions of one recording, at one `DurabilityLevel`. */
+/**
+ * Waits for positions of one recording by querying the archive. Each instance serves one session and `DurabilityLevel`.
+ */
 export class QueriedRecording {
   readonly #client: ArchiveAccess;
   readonly #recordingId: number;
   readonly #durability: DurabilityLevel;
   readonly #onIdle: () => void;
   readonly #waiters: PendingCalls<Waiter>;
-  /** The positions of the pending requests, oldest first and descending. */
+  /** The positions of the pending requests, oldest first. Each is lower than the one before it. */
   readonly #pendingPositions: number[] = [];
   /** Cancels the requests when no caller waits any more, so that they don't keep the process alive. */
   readonly #idleAbortController = new AbortController();
   #session: ArchiveSession | undefined;
   readonly #backoffMs = new Backoff(INITIAL_BACKOFF_MS, MAX_BACKOFF_MS);
 
-  /** Without `session`, the waits belong to the next session. After `onIdle`, this object must not be reused. */
+  /**
+   * If `session` is undefined, the next session that opens is used. Do not reuse this object after `onIdle` was called.
+   */
   constructor(
     client: ArchiveAccess,
     session: ArchiveSession | undefined,
@@ -121,7 +125,10 @@ export class QueriedRecording {
     }
   }
 
-  /** Sends one request, and settles the waits that started before it. For later waits the response may be stale. */
+  /**
+   * Sends one request. Its response settles only the waits that started earlier, because it may be stale for later
+   * ones.
+   */
   async #sendRequest(position: number): Promise<void> {
     const waiters = this.#waiters.all();
     const outcome = await this.#whileRequested(position, this.#query(position));
@@ -160,7 +167,7 @@ export class QueriedRecording {
 
   #problemOf(waiter: Waiter, outcome: PromiseSettledResult<PositionAck>): unknown {
     const details = (): MessageText => withFields`recordingId=${this.#recordingId} position=${waiter.position}`;
-    // Fails if the session is lost, because a restarted archive may have other data at the same position.
+    // Fail if the session is lost, because a restarted archive may have different data at the same position.
     if (this.#isSessionLost) {
       const advice =
         "call extendRecording, then resend each message beyond the new publication's position. The autoRecover option does both";
@@ -212,8 +219,8 @@ export class QueriedRecording {
   }
 
   /**
-   * Probes for `AwaitPositionRequest`. An archive that does not support the request ignores it, and responds to the
-   * following `ArchiveIdRequest` first.
+   * Tests whether the archive supports `AwaitPositionRequest`. If not, the archive ignores that request, so the
+   * response to the `ArchiveIdRequest` that follows arrives first.
    */
   async #probe(): Promise<boolean> {
     const client = this.#client;

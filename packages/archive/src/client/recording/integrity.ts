@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tasks that a cluster member uses to ask the archive to protect its recordings with checksums and syncs, and to query
- * corrupt recordings. The caller polls the session. A Java archive does not protect recordings and does not report
- * corruption.
+ * Tasks with which a cluster member asks the archive to protect recordings with checksums and syncs, and to list
+ * corrupt recordings. The caller must poll the session while a task runs. A Java archive does not protect recordings
+ * and does not report corruption.
  */
 import { type Task, until } from '@aeron/core/internal';
 import type { RecordingCorruption } from '../../common/recording-corruption.ts';
@@ -62,7 +62,8 @@ export function* canVerify(session: ArchiveSession): Task<boolean> {
 }
 
 /**
- * Sends an extension request, followed by an `ArchiveIdRequest` to detect whether the archive ignored it.
+ * Sends a request that Java Aeron's protocol lacks, followed by an `ArchiveIdRequest` to detect whether the archive
+ * ignored it.
  * @returns the response's `relevantId`; undefined if the request is unsupported.
  */
 function* probe<Descriptor>(session: ArchiveSession, send: () => ArchiveRequest<Descriptor>): Task<number | undefined> {

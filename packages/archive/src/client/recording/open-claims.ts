@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The claims of a recovering publication. The application writes into the retained copy, and the commit copies that
- * into the log buffer. So a claim stays valid after an interruption has unmapped the log buffer.
+ * Tracks the uncommitted `tryClaim` buffers of a `RecoveringPublication`. The application writes into the copy that is
+ * retained for resending, and the commit copies the message into the log buffer. So a claim stays valid even if an
+ * interruption unmaps the log buffer.
  *
- * The driver pads an open claim if the publisher seems dead, and the archive may record that padding. So a recorded
- * position beyond such a claim does not acknowledge its message. See `unsentPosition`.
+ * If the publisher seems dead, the driver replaces an uncommitted claim with padding, and the archive may record that
+ * padding. So a recorded position beyond such a claim does not acknowledge its message. See `unsentPosition`.
  */
 import { BufferClaim, type ExclusivePublication } from '@aeron/client/internal';
 import { DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_TYPE_OFFSET, PADDING_FRAME_TYPE } from '@aeron/codecs/internal';
@@ -14,7 +15,10 @@ import { commitFrame, type UnackedMessages } from './unacked-messages.ts';
 const NONE = Number.POSITIVE_INFINITY;
 
 export class OpenClaims {
-  /** The start of the first late claim: one that was committed after its log buffer was closed or padded. */
+  /**
+   * The start position of the first late claim. A claim is late if it was committed after its log buffer was closed, or
+   * after the driver replaced it with padding.
+   */
   latePosition = NONE;
   readonly #messages: UnackedMessages;
   /** A pool of slots, so that a claim allocates nothing. */
@@ -28,13 +32,13 @@ export class OpenClaims {
     return this.#slots.some(({ isOpen }) => isOpen);
   }
 
-  /** The start of the first open or late claim. A recording that extends beyond it has padding there. */
+  /** The start position of the first uncommitted or late claim. If the recording is longer, it has padding there. */
   get unsentPosition(): number {
     const open = this.#slots.filter(({ isOpen }) => isOpen);
     return open.reduce((lowest, { startPosition }) => Math.min(lowest, startPosition), this.latePosition);
   }
 
-  /** Like `publication.tryClaim`, at its current position. */
+  /** Like `publication.tryClaim`. `startPosition` must be the publication's current position. */
   tryClaim(publication: ExclusivePublication, startPosition: number, length: number, claim: BufferClaim): number {
     const slot = this.#freeSlot(publication);
     const result = publication.tryClaim(length, slot.inLog);
@@ -85,11 +89,11 @@ class ClaimSlot {
     this.publication = publication;
   }
 
-  /** The application's claim calls this after its commit or abort. */
+  /** Called by the application's `BufferClaim` after its commit or abort. Commits the frame in the log buffer. */
   signal(): void {
     const { copy, frameOffset, inLog } = this;
     this.isOpen = false;
-    // The length of a claimed frame is negative, until the media driver pads it.
+    // A claimed frame has a negative length. A positive length means that the driver has replaced it with padding.
     const lengthOffset = inLog.uncheckedOffset - DATA_HEADER_BLOCK_LENGTH;
     if (!this.publication.isClosed && inLog.uncheckedBuffer.getInt32(lengthOffset) < 0) {
       commitFrame(inLog, copy, frameOffset);

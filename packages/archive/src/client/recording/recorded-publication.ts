@@ -23,12 +23,12 @@ export interface RecordedPublication<Kind = ExclusivePublication> {
 
 export interface AddedPublication extends RecordedPublication {
   readonly ended: Promise<RecordingEnd>;
-  /** The session that was recorded before, if the publication extends a recording. */
+  /** If the publication extends a recording, the session id of the publication that was recorded before it. */
   readonly previousSessionId?: number;
 }
 
 interface AddOptions extends ArchiveWaitOptions {
-  /** Called before the archive is asked to record the publication. */
+  /** Called after the publication is added, and before the archive is asked to record it. */
   readonly onAdded?: (publication: ExclusivePublication) => void;
 }
 
@@ -46,17 +46,17 @@ export interface ExtendOptions extends ArchiveWaitOptions {
   readonly channel?: string | undefined;
 }
 
-/** Parameters of a channel that belong to one publication, not to the stream. */
+/** The channel URI parameters that describe one publication rather than the stream. */
 const PUBLICATION_PARAMETERS = ['session-id', 'init-term-id', 'term-id', 'term-offset'] as const;
 
-/** Parameters of a channel that distinguish streams. The others only tune it. */
+/** The channel URI parameters that identify a stream. All other parameters are only tuning. */
 const STREAM_PARAMETERS = ['endpoint', 'control', 'alias'] as const;
 
 /** The group tag by which a publication distinguishes the archive from its other receivers. It is "arch" in ASCII. */
 const ARCHIVE_GROUP_TAG = 0x61726368;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
 
-/** The error of a publication whose recording has ended. */
+/** Creates the error with which a publication fails when its recording has ended. */
 export function notRecordedError(
   recordingId: number,
   ackedPosition: number,
@@ -68,7 +68,7 @@ export function notRecordedError(
   return new AeronError('NOT_RECORDED', withFields`${problem}: ${details}: ${cause.message}`, { cause });
 }
 
-/** Adds a publication. @returns when it is being recorded. */
+/** Adds a publication, and resolves once the archive is recording it. */
 export async function addRecordedPublication(
   client: ArchiveAccess,
   channel: string,
@@ -76,7 +76,7 @@ export async function addRecordedPublication(
   options: AddOptions & { readonly recordingId?: number },
 ): Promise<AddedPublication> {
   checkNotControlStream(client.config, channel, streamId);
-  // Waits for a session first, because without one the media driver may be down too.
+  // Wait for an archive session first: while there is none, the media driver may be down too.
   const session = await client.awaitSession(options);
   checkReachable(session, channel);
   const publication = await client.aeron.addExclusivePublication(withArchiveAsSubscriber(session, channel), streamId);
@@ -99,7 +99,7 @@ export async function addRecordedPublication(
   }
 }
 
-/** Rejects IPC if the archive uses another driver. That cannot be checked for archives before protocol 1.12. */
+/** Rejects an IPC channel if the archive uses another driver. The check needs archive protocol 1.12 or later. */
 function checkReachable({ sharesDriver, archiveVersion }: ArchiveSession, channel: string): void {
   if (!sharesDriver && archiveVersion >= composeVersion(1, 12, 0) && ChannelUri.parse(channel).isIpc) {
     const problem = withFields`the archive uses another media driver, so it cannot record this client's IPC channel: channel=${channel}`;
@@ -110,8 +110,9 @@ function checkReachable({ sharesDriver, archiveVersion }: ArchiveSession, channe
 }
 
 /**
- * Sets `ssc=true` on a UDP channel, so that the archive's spy counts as a connection. With several receivers, it also
- * makes flow control wait for the archive. Otherwise the archive could fall so far behind that the recording ends.
+ * Sets `ssc=true` (spies simulate connection) on a UDP channel, so that the archive's spy counts as a subscriber. If
+ * the channel has several receivers, this also makes flow control wait for the archive. Otherwise the archive could
+ * fall so far behind that the recording ends.
  */
 function withArchiveAsSubscriber({ sharesDriver }: ArchiveSession, channel: string): string {
   const uri = ChannelUri.parse(channel);

@@ -30,7 +30,7 @@ import type { RecordedWaits } from './recorded-waits.ts';
 import { type PositionWait, RecoveringPublication } from './recovering-publication.ts';
 import type { RecordingEnd } from './start-recording.ts';
 
-/** The number of recordings whose publications are remembered. */
+/** The maximum number of recordings for which the last publication is remembered. Only finished ones are evicted. */
 const MAX_COUNT = 1000;
 const DEFAULT_MAX_UNACKED_BYTES = 64 * 1024 * 1024;
 
@@ -39,7 +39,7 @@ export interface AutoRecoverOptions {
   /** Continues the recording after a restart of the archive or the media driver, and resends what was lost. */
   readonly autoRecover: true;
   /**
-   * Offers are back-pressured while this much of the stream is unacknowledged, and therefore retained in memory.
+   * The maximum number of unacknowledged bytes, which are retained in memory. At this limit, offers are back-pressured.
    * Default 64 MiB.
    */
   readonly maxUnackedBytes?: Size | undefined;
@@ -49,8 +49,8 @@ export interface AutoRecoverOptions {
 export interface PositionWaitOptions extends ArchiveWaitOptions {
   /**
    * The publication that returned the position. By default it is the last publication that this client added to the
-   * recording. If this client has added none, the wait is for the data that the recording has at that position when the
-   * wait starts, or else for the next data that is recorded there.
+   * recording. If this client has added none, the wait accepts any publication's data: either what is already recorded
+   * at that position, or what is recorded there next.
    */
   readonly publication?: Pick<Publication, 'sessionId'> | undefined;
 }
@@ -63,7 +63,7 @@ export const AUTO_RECOVER_OPTIONS: OptionKinds<ArchiveWaitOptions & AutoRecoverO
 const POSITION_WAIT_OPTIONS = { ...WAIT_OPTIONS, publication: Expect.object('a publication', 'sessionId') };
 const EXPECT_POSITION = Expect.integer(0, MAX_POSITION);
 
-/** Validates a wait. Rejects negative results of `offer`, which would otherwise count as recorded. */
+/** Validates a wait's arguments. Rejects a negative `offer` result, which would otherwise count as already recorded. */
 export function checkPositionWait(recordingId: number, position: number, options: PositionWaitOptions): void {
   checkArgument('recordingId', recordingId, Expect.safeInteger);
   checkArgument('position', position, EXPECT_POSITION);
@@ -75,7 +75,7 @@ interface Entry {
   readonly session: ArchiveSession | undefined;
   /** The highest position that the archive has acknowledged in response to a wait. */
   ackedPosition: number;
-  /** Whether the client has seen the end of the recording, and so has reported any loss. */
+  /** Whether the client was notified that the recording ended. If so, it has already reported any lost messages. */
   hasEnded: boolean;
 }
 
@@ -88,7 +88,9 @@ interface DurableEntry {
   readonly sessionId: number;
 }
 
-/** A publication without `autoRecover`, whose messages a closing client waits for. */
+/**
+ * A publication without `autoRecover`. When the client closes, it waits until this publication's messages are recorded.
+ */
 export interface WatchedPublication {
   readonly recordingId: number;
   readonly publication: Publication;
@@ -99,7 +101,7 @@ export interface WatchedPublication {
 export class RecordedPublications {
   readonly #client: ArchiveAccess;
   readonly #waits: RecordedWaits;
-  /** Keyed by recording id. A recording is in at most one of the two maps. */
+  /** Both maps are keyed by recording id. A recording is in at most one of them. */
   readonly #lastEntries = new Map<number, Entry>();
   readonly #recovering = new Map<number, RecoveringPublication>();
   readonly #durableEntries = new WeakMap<object, DurableEntry>();
@@ -150,7 +152,7 @@ export class RecordedPublications {
     }
   }
 
-  /** The publications without `autoRecover` whose recordings have not been seen to end. */
+  /** The publications without `autoRecover` whose recordings are still active, as far as this client knows. */
   get watched(): WatchedPublication[] {
     return [...this.#lastEntries]
       .filter(([, { publication, hasEnded }]) => !hasEnded && !publication.isRevokeRequested)
@@ -226,8 +228,8 @@ export class RecordedPublications {
   }
 
   /**
-   * Rechecks a position that was acknowledged as durable. Only a truncation or data loss revokes the acknowledgement;
-   * an outage does not.
+   * Rechecks a position that was acknowledged as durable. The check fails only after a truncation or data loss, not
+   * because the archive is unreachable.
    */
   async #recheckDurable(durable: DurableEntry, position: number, options: PositionWaitOptions): Promise<number> {
     options.signal?.throwIfAborted();
@@ -278,7 +280,7 @@ function finalPosition(publication: Publication): number {
   return publication.isClosed ? publication.closedPosition : publication.position;
 }
 
-/** Evicts the entry of a recording, and the oldest finished entries beyond `MAX_COUNT`. */
+/** Removes the entry for `recordingId`. If the map is full, also evicts the oldest finished entries. */
 function evictEntries<Value>(
   entries: Map<number, Value>,
   recordingId: number,

@@ -18,7 +18,7 @@ export class RecordedWaits {
   isAwaited = false;
   readonly #client: ArchiveAccess;
   readonly #pollSoon: () => void;
-  /** Keyed by recording id. All belong to `#session`. */
+  /** The recordings of `#session` whose position counters are watched, keyed by recording id. */
   readonly #recordings = new Map<number, CounterRecording>();
   /** The recordings of `#session` whose positions are queried, keyed by durability level and recording id. */
   #queriedRecordings = new Map<string, QueriedRecording>();
@@ -46,7 +46,8 @@ export class RecordedWaits {
     }
     const recording =
       durability === 'recorded' ? (this.#recordings.get(recordingId) ?? this.#find(recordingId)) : undefined;
-    // Queries the archive if there is no counter, or if the position is negative or NaN, which cannot be sorted.
+    // Query the archive if there is no counter. Also do so for a negative or NaN position, which the sorted list of
+    // waiters cannot hold.
     if (recording === undefined || !(position >= 0)) {
       return this.#sendRequest(durability, recordingId, position, options);
     }
@@ -55,7 +56,7 @@ export class RecordedWaits {
     return recording.wait(position, options);
   }
 
-  /** @returns how many waits have ended. */
+  /** Checks the position counters. @returns the number of waits that ended. */
   poll(): number {
     let workCount = 0;
     this.isAwaited = false;
@@ -123,7 +124,7 @@ export class RecordedWaits {
 interface Waiter extends PendingCall {
   readonly position: number;
   readonly options: ArchiveWaitOptions;
-  /** Whether the waiter is still in the sorted list. */
+  /** Whether the waiter is still in `#waiters`, the list that is sorted by position. */
   isListed: boolean;
   resolve(position: number | Promise<PositionAck>): void;
 }
@@ -192,8 +193,8 @@ class CounterRecording {
   }
 
   /**
-   * Resolves the waits that are due. @returns their count; undefined if the counter is gone, in which case the caller
-   * must call `close`.
+   * Resolves the waits whose position has been recorded. @returns their count; undefined if the counter is gone, in
+   * which case the caller must call `close`.
    */
   poll(): number | undefined {
     const { aeron } = this.#session;
@@ -201,7 +202,7 @@ class CounterRecording {
       return undefined;
     }
     const recorded = aeron.countersReader.getCounterValue(this.#counterId);
-    // Checks after the read that the counter was not freed and reused in the meantime.
+    // After reading the value, check that the counter was not freed and reused in the meantime.
     if (!RecordingPos.isActive(aeron.countersReader, this.#counterId, this.#recordingId)) {
       return undefined;
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Reads the events that an archive publishes about its recordings. An archive drops events that it can't send, so they
- * are only hints: ask for the position of a recording to be sure that something is stored.
+ * are only hints: to be sure that data is stored, query the recording's position.
  */
 import type { Subscription } from '@aeron/client';
 import type {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Finds the counter with the position of an active recording. Only clients that use the archive's media driver can see
- * it. It is the quickest way to follow a recording, and always up to date.
+ * it. Reading the counter is the fastest way to track a recording's progress, and is always up to date.
  */
 
 import { CounterState, type CountersReader, NULL_COUNTER_ID, NULL_VALUE } from '@aeron/client/low-level';
@@ -29,7 +29,7 @@ const ANY_ARCHIVE = BigInt(NULL_VALUE);
 export const RecordingPos = Object.freeze({
   /** The type id of these counters. */
   RECORDING_POSITION_TYPE_ID: ARCHIVE_COUNTERS.RECORDING_POSITION.typeId,
-  /** The result of `getRecordingId` for a counter that is not that of a recording. */
+  /** The result of `getRecordingId` if the counter is not a recording position counter. */
   NULL_RECORDING_ID: NULL_VALUE,
 
   /** @returns the id of the counter, or NULL_COUNTER_ID if the recording is not active. */
@@ -46,21 +46,22 @@ export const RecordingPos = Object.freeze({
     return findActiveRecording(counters, (key) => key.sessionId === sessionId, archiveId)?.counterId ?? NULL_COUNTER_ID;
   },
 
-  /** @returns the id of the recording, or -1 if the counter is not that of a recording. */
+  /** @returns the id of the recording, or -1 if the counter is not a recording position counter. */
   getRecordingId(counters: CountersReader, counterId: number): number {
     return readKey(counters, counterId)?.recordingId ?? NULL_VALUE;
   },
 
-  /** @returns the publisher's address; undefined if the counter is not that of a recording. */
+  /** @returns the publisher's address; undefined if the counter is not a recording position counter. */
   getSourceIdentity(counters: CountersReader, counterId: number): string | undefined {
     return readKey(counters, counterId)?.sourceIdentity;
   },
 
-  /** Whether the counter still shows this recording. */
+  /** Whether the counter is still allocated to this recording. */
   isActive(counters: CountersReader, counterId: number, recordingId: number): boolean {
     checkCounter(counters, counterId);
     checkArgument('recordingId', recordingId, Expect.safeInteger);
-    // Reads only the key's recording id, for speed. Rechecks the state, because a freed key reads as recording 0.
+    // For speed, read only the recording id from the key. Then recheck the counter's state, because the key of a freed
+    // counter reads as recording id 0.
     const offset = counterMetadataOffset(counterId) + COUNTER_KEY_OFFSET;
     if (!isRecordingCounter(counters, counterId) || counters.metaDataBuffer.getInt64(offset) !== recordingId) {
       return false;

@@ -55,8 +55,8 @@ import { AckedPositions, findConflict, type InterruptedStream, PADDED_CLAIM } fr
 import { framedLengthOf, UnackedMessages } from './unacked-messages.ts';
 
 /**
- * Each ack costs a sync. So an ack is requested only at this interval, or when `ACK_FRACTION` of `maxUnackedBytes` has
- * been published.
+ * Each ack costs the archive a disk sync. So an ack is requested only at this interval, or when `ACK_FRACTION` of
+ * `maxUnackedBytes` has been published.
  */
 const ACK_INTERVAL_MS = 500;
 const ACK_FRACTION = 1 / 4;
@@ -96,15 +96,15 @@ export class RecoveringPublication {
   readonly #ackedPositions: AckedPositions;
   readonly #sessionIds: Set<number>;
   readonly #previous: InterruptedStream['previous'];
-  /** Fires when the publication has failed, or is closed and has nothing unacknowledged. */
+  /** Aborted when the publication fails, or when it is closed and all its messages are acknowledged. */
   readonly #end = new AbortController();
   #publication: ExclusivePublication;
   /** Whether `#publication` is being recorded, and has caught up with `#position`. */
   #isRecorded = true;
   #position: number;
-  /** The archive's subscription for the publication that it recorded last. */
+  /** The archive's recording subscription for the most recently recorded publication. */
   #lastSubscription: { readonly sessionId: number; readonly subscriptionId: number } | undefined;
-  /** An offer that passes this position calls `#scheduleAckRequest`. It is NEVER while a request is pending. */
+  /** An offer that ends beyond this position calls `#scheduleAckRequest`. NEVER while an ack request is pending. */
   #ackTriggerPosition: number;
   #ackTimer: unknown;
   /** The deadline for recovering from an interruption. */
@@ -145,7 +145,7 @@ export class RecoveringPublication {
     return this.#position;
   }
 
-  /** The messages up to this position are durable. With a Java archive, they are recorded. */
+  /** The messages up to this position are durable. With a Java archive, they are only known to be recorded. */
   get ackedPosition(): number {
     return this.#ackedPositions.position;
   }
@@ -169,13 +169,13 @@ export class RecoveringPublication {
    * Publishes a message, without waiting. Acknowledgements arrive only while the event loop runs, so don't retry in a
    * busy loop.
    *
-   * @returns the same as `Publication.offer`. It is NOT_CONNECTED while the recording is interrupted, and
-   * BACK_PRESSURED also while `maxUnackedBytes` are unacknowledged.
+   * @returns the same as `Publication.offer`. It also returns NOT_CONNECTED while the recording is interrupted, and
+   *   BACK_PRESSURED while `maxUnackedBytes` or more are unacknowledged.
    */
   offer(message: MessageBytes | MessageParts): number;
   offer(message: MessageRange, offset: number, length: number): number;
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
-    // Fast path for common argument forms, without the generic check. The publication still checks the range.
+    // The fast path for common argument types skips `checkMessageAndRange`. The publication still checks the range.
     if (this.#offerError() === 0) {
       if (typeof length === 'number' && message instanceof AtomicBuffer) {
         return this.#offerRange(message, offset as number, length);
@@ -216,7 +216,7 @@ export class RecoveringPublication {
     return this.#offerError() || this.#retainBatch(this.#publication.offerNext(messages, from), messages, from);
   }
 
-  /** @internal See `offerNext`. */
+  /** @internal The stream position after the last batch that `offerNext` published. */
   get endPosition(): number {
     return this.#position;
   }
@@ -287,7 +287,7 @@ export class RecoveringPublication {
     );
   }
 
-  /** @internal Waits for a position, however often the recording is interrupted in the meantime. */
+  /** @internal Waits until a position is acknowledged. The wait continues across interruptions of the recording. */
   async awaitPosition(durability: DurabilityLevel, position: number, options: ArchiveWaitOptions): Promise<number> {
     const deadlineNs = this.#nowNs + (toMilliseconds('timeoutMs', options.timeoutMs) ?? NEVER) * NS_PER_MS;
     const limits = () => ({ signal: options.signal, timeoutMs: Math.max(deadlineNs - this.#nowNs, 0) / NS_PER_MS });
@@ -365,15 +365,15 @@ export class RecoveringPublication {
     return this.#updatePosition(result);
   }
 
-  /** Retains the first `count` messages from `from` on. @returns the result for the application. */
+  /** Retains `count` messages, starting at index `from`. @returns the result to return to the application. */
   #retainBatch(count: number, messages: MessageParts, from: number): number {
     for (let i = from; i < from + count; i++) {
       const message = messages[i] as MessageParts[number];
       if (message instanceof Uint8Array) {
         this.#retainNext(message, 0, message.length);
       } else {
-        // Tests for a vector's fields and not its class, as `offerBatch` does, so that no published message is
-        // rejected.
+        // Like `offerBatch`, recognise a vector by its fields rather than its class. Otherwise this could throw for a
+        // message that is already published.
         const { buffer, offset, length } = hasVectorFields(message) ? message : toVector(message);
         this.#retainNext(buffer, offset, length);
       }
@@ -381,7 +381,7 @@ export class RecoveringPublication {
     return this.#syncPosition(count);
   }
 
-  /** Retains the next message of a batch. A batch has no padding, because it ends at the end of a term. */
+  /** Retains the next message of a batch. There is no padding between them, because a batch never spans two terms. */
   #retainNext(source: AtomicBuffer | Uint8Array, offset: number, length: number): void {
     this.#position += framedLengthOf(length, this.maxPayloadLength);
     this.#messages.add(source, offset, length, this.#position);
@@ -399,7 +399,7 @@ export class RecoveringPublication {
     return result;
   }
 
-  /** Updates the position from the publication, which may have added padding. @returns the application's result. */
+  /** Reads the position from the publication, which may have added padding. @returns the result for the application. */
   #syncPosition(result: number): number {
     if (result > 0 || result === ADMIN_ACTION) {
       this.#position = this.#publication.position;
@@ -407,7 +407,7 @@ export class RecoveringPublication {
     if (this.#position > this.#ackTriggerPosition) {
       this.#scheduleAckRequest();
     }
-    // The publication is closed if its media driver is gone, which only interrupts the recording.
+    // The inner publication closes if its media driver is gone. For the application, that is only an interruption.
     return result === CLOSED ? NOT_CONNECTED : result;
   }
 
@@ -443,8 +443,8 @@ export class RecoveringPublication {
     this.#cancelTimer();
     this.#ackTriggerPosition = NEVER;
     try {
-      // Requests an ack only up to `#duePosition`, so that the archive can sync even while it lags behind a fast
-      // stream.
+      // Request an ack only up to `#duePosition`, so that an archive that lags behind a fast stream still syncs and
+      // responds.
       const position = Math.min(this.#position, this.#duePosition);
       await this.#waitOn(publication, durability, position, { signal: this.#end.signal });
       if (!publication.isClosed) {
@@ -454,7 +454,7 @@ export class RecoveringPublication {
       if (durability === strongestLevel(session) || publication.isClosed) {
         this.#interrupt(publication, toError(error));
       } else {
-        await this.#requestAck(); // The first wait showed that this archive reports no durable positions.
+        await this.#requestAck(); // This archive turned out not to report durable positions, so retry with `recorded`.
       }
     }
   }
@@ -505,7 +505,7 @@ export class RecoveringPublication {
   }
 
   #abandon(publication: ExclusivePublication, cause: Error): void {
-    // Revokes the stream, because after a normal close the driver would pad an open claim and keep sending.
+    // Revoke the publication. After a normal close, the driver would pad the uncommitted claim and keep sending.
     if (this.#claims.hasOpen) {
       publication.revokeOnClose();
     }
@@ -530,7 +530,7 @@ export class RecoveringPublication {
         await delay(config.platform.scheduler, RETRY_DELAY_MS, this.#end.signal);
         return await this.#extend();
       } catch (error) {
-        // Keeps the previous error if the request only hit the recovery deadline.
+        // If the request only timed out at the recovery deadline, keep the previous error, which is more informative.
         problem = isAeronError(error, 'TIMEOUT') && this.#remainingMs() === 0 ? problem : toError(error);
         this.#publication.fail(problem);
       }
@@ -582,7 +582,7 @@ export class RecoveringPublication {
     const recorded = this.#lastSubscription;
     if (recorded !== undefined && sessionId === recorded.sessionId && stopPosition < 0) {
       await this.#client.tryStopRecording(recorded.subscriptionId, limits).catch((error) => {
-        // A rejection is harmless, because the recording also ends when its image times out.
+        // Ignore the archive's rejection, because the recording also ends when its image times out.
         if (!(error instanceof ArchiveError)) {
           throw error;
         }

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The rules for acknowledged positions, and for which recording a recovering publication may continue. */
+/**
+ * Tracks the positions that the archive has acknowledged, and decides whether a recovering publication may extend its
+ * recording.
+ */
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import type { DurabilityLevel } from './await-recorded.ts';
 
 export const PADDED_CLAIM =
   'the media driver replaced an uncommitted buffer claim (tryClaim) with padding because the publisher stalled';
 
-/** An archive's response to a wait for a position. */
+/** The archive's acknowledgement that a recording has reached a position. */
 interface AckResult {
   readonly durability: DurabilityLevel;
   readonly position: number;
@@ -17,9 +20,9 @@ interface AckResult {
 }
 
 export class AckedPositions {
-  /** The messages up to here have reached the strongest durability level. */
+  /** All messages up to this position have reached the strongest durability level that the archive supports. */
   position: number;
-  /** The highest permanently acknowledged position per level. Waits up to it need no request. */
+  /** The highest permanently acknowledged position per durability level. A wait for it resolves without a request. */
   settled: Record<DurabilityLevel, number> = { recorded: -1, durable: -1 };
 
   constructor(startPosition: number) {
@@ -28,8 +31,8 @@ export class AckedPositions {
 
   /**
    * Records an ack, and returns whether its messages can be released. A power failure can undo an ack at the level
-   * `recorded`. Such an ack therefore counts only if the archive does not support `durable` and the recording was not
-   * interrupted.
+   * `recorded`. Such an ack is therefore ignored, unless the archive does not support `durable` and the recording was
+   * not interrupted.
    */
   onAck({ durability, position, strongestLevel, isInterrupted }: AckResult): boolean {
     const isCurrent = !isInterrupted && durability === strongestLevel;
@@ -51,19 +54,21 @@ export class AckedPositions {
 /** The state of an interrupted publication's stream. */
 export interface InterruptedStream {
   readonly initialTermId: number;
-  /** All session ids that the publication has used. After a power failure, the catalog may have an earlier one. */
+  /**
+   * All session ids that the publication has used. After a power failure, the catalog may hold an older one of them.
+   */
   readonly sessionIds: ReadonlySet<number>;
-  /** The recording's session and stop position before this publication extended it. */
+  /** The recording's session id and stop position before this publication extended the recording. */
   readonly previous: { readonly sessionId: number | undefined; readonly stopPosition: number };
-  /** The start of the retained messages. */
+  /** The position of the oldest message that the publication still buffers for resending. */
   readonly retainedPosition: number;
-  /** The start of the first claim that was committed after its log buffer was closed. */
+  /** The start position of the first `tryClaim` message that was committed after its log buffer was closed. */
   readonly latePosition: number;
-  /** The end of all accepted messages. */
+  /** The end position of the last message that the publication accepted. */
   readonly position: number;
 }
 
-/** @returns why the retained messages don't continue the stopped recording, or undefined if they do. */
+/** @returns why the buffered messages can't be appended to the stopped recording, or undefined if they can. */
 export function findConflict(
   stream: InterruptedStream,
   { initialTermId, sessionId, stopPosition }: Pick<RecordingDescriptor, 'initialTermId' | 'sessionId' | 'stopPosition'>,

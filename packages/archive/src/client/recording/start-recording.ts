@@ -33,13 +33,13 @@ export interface RecordTarget {
 /** A recording that has started. */
 export interface StartedRecording {
   readonly recordingId: number;
-  /** The archive's subscription, for `stopRecording`. */
+  /** The id of the archive's subscription. Pass it to `stopRecording`. */
   readonly subscriptionId: number;
   /** The position at which the recording started. Everything published after this position is recorded. */
   readonly position: number;
 }
 
-/** The end of a recording, or of the control session through which the client would be notified of that end. */
+/** Reports that a recording has stopped, or that the control session was lost, so that no stop signal can arrive. */
 export interface RecordingEnd {
   readonly cause: Error;
   /** Undefined if the control session was lost. */
@@ -163,12 +163,12 @@ export type SourceLocationName = keyof typeof SourceLocation;
 /** The options of a recording. */
 export interface RecordOptions extends ArchiveWaitOptions {
   /**
-   * Whether the archive stops listening after the first recording. Default false: it records the next publisher too.
+   * Whether the archive unsubscribes when the first recording stops. Default false: it also records later publishers.
    */
   readonly autoStop?: boolean | undefined;
 }
 
-/** Builds the fields that start and extend requests share. */
+/** Builds the fields that `StartRecordingRequest2` and `ExtendRecordingRequest2` have in common. */
 export function recordFields(
   channel: string,
   streamId: number,
@@ -181,7 +181,7 @@ export function recordFields(
 export const SOURCE_LOCATION = Expect.oneOf('LOCAL', 'REMOTE');
 export const RECORD_OPTIONS: OptionKinds<RecordOptions> = { ...WAIT_OPTIONS, autoStop: Expect.boolean };
 
-/** Validates the stream arguments early, for calls that do other work before their request. */
+/** Validates a channel and stream id up front, for methods that do other work before they send their request. */
 export function checkStream(channel: string, streamId: number): void {
   checkArgument('channel', channel, Expect.ascii);
   checkArgument('streamId', streamId, Expect.int32);

@@ -48,7 +48,7 @@ export class UnackedMessages {
   #length = 0;
   /** The offset of the last entry in `newestBuffer`. */
   #lastOffset = 0;
-  /** Oldest first. */
+  /** The chunks that are full, oldest first. */
   readonly #fullChunks: FullChunk[] = [];
   readonly #spareBuffers: AtomicBuffer[] = [];
   #releasedPosition = 0;
@@ -57,7 +57,7 @@ export class UnackedMessages {
     this.startPosition = startPosition;
   }
 
-  /** Copies a message. The caller has checked the range. */
+  /** Stores a copy of a message. The caller must have checked that `offset` and `length` are within `source`. */
   add(source: AtomicBuffer | Uint8Array, offset: number, length: number, endPosition: number): void {
     const bytesOffset = this.#addEntry(PAYLOAD, length, endPosition);
     if (source instanceof AtomicBuffer && length <= MAX_LOOP_BYTES && (offset & 7) === 0 && source.wordCapacity > 0) {
@@ -67,7 +67,10 @@ export class UnackedMessages {
     }
   }
 
-  /** Adds a frame that mirrors the claim, for the application to write. @returns its offset in `newestBuffer`. */
+  /**
+   * Adds a copy of the claim's frame, in which the application writes its payload. @returns its offset in
+   * `newestBuffer`.
+   */
   addFrame(claim: BufferClaim, endPosition: number): number {
     const frameLength = DATA_HEADER_BLOCK_LENGTH + claim.length;
     const frameOffset = this.#addEntry(FRAME, frameLength, endPosition);
@@ -82,7 +85,7 @@ export class UnackedMessages {
   /** Frees the chunks whose messages all end at or before a position. */
   release(position: number): void {
     const count = this.#fullChunks.findLastIndex(({ endPosition }) => endPosition <= position) + 1;
-    // Frees the spare chunks if the stream is slow, i.e. the ack advanced without completing a chunk.
+    // If the ack advanced without freeing a chunk, the stream is slow, so keep only one spare buffer.
     if (count === 0 && position > this.#releasedPosition) {
       this.#spareBuffers.splice(1);
     }
@@ -104,10 +107,11 @@ export class UnackedMessages {
   }
 
   /**
-   * Publishes everything from the position of `publication` up to `endPosition` again, with the same frames at the same
-   * positions. The task yields while the publication rejects offers. No claim may be open.
+   * Republishes the messages from the position of `publication` up to `endPosition`, as the same frames at the same
+   * positions. The task yields while the publication rejects offers. Every `tryClaim` must have been committed or
+   * aborted.
    *
-   * @throws AeronError ARCHIVE if the publication does not begin at one of those frames.
+   * @throws AeronError ARCHIVE if the position of `publication` is not at the start of one of those frames.
    */
   *resend(publication: ExclusivePublication, endPosition: number): Task<void> {
     for (const { buffer, length: chunkLength } of [
@@ -159,7 +163,7 @@ function entryLengthOf(length: number): number {
   return (BYTES_OFFSET + length + 7) & ~7;
 }
 
-/** Clears whole words of 8 bytes. `from` is a multiple of 8. */
+/** Zeroes a range, possibly rounding `to` up to a multiple of 8. `from` must be a multiple of 8. */
 function clear(buffer: AtomicBuffer, from: number, to: number): void {
   if (to - from > MAX_LOOP_BYTES) {
     buffer.bytes.fill(0, from, to);
@@ -171,7 +175,7 @@ function clear(buffer: AtomicBuffer, from: number, to: number): void {
   }
 }
 
-/** The bytes that a message takes in the log, with the headers of its fragments. */
+/** The number of bytes that a message occupies in the log buffer, including the headers of its fragments. */
 export function framedLengthOf(length: number, maxPayloadLength: number): number {
   return length <= maxPayloadLength
     ? alignFrame(DATA_HEADER_BLOCK_LENGTH + length)
@@ -225,7 +229,7 @@ function endsWithinFrame({ position }: ExclusivePublication): AeronError {
   return new AeronError('ARCHIVE', withFields`the recording ends in the middle of a frame: stopPosition=${position}`);
 }
 
-/** Recreates the padding at the end of a term, where the next message might otherwise fit. */
+/** Recreates the original padding at the end of a term. Without it, the next message might get a different position. */
 function* padTo(publication: ExclusivePublication, position: number): Task<void> {
   const length = position - publication.position;
   if (length > 0) {

@@ -21,7 +21,7 @@ import type { ArchiveSession } from '../control/archive-session.ts';
 import { FROM_START, type ReplayParams, replayFields, replayRequestName } from '../control/replay-params.ts';
 import { Replay, stopReplay } from './replay.ts';
 
-/** The current step, named after the states of Java Aeron's PersistentSubscription. */
+/** The steps of opening a replay, named after the states of Java Aeron's PersistentSubscription. */
 export type OpenReplayStep =
   | 'AWAIT_REPLAY_SUBSCRIPTION'
   | 'AWAIT_REPLAY_CHANNEL_ENDPOINT'
@@ -36,7 +36,7 @@ export interface ReplayTarget {
   readonly replayChannel: string;
   readonly replayStreamId: number;
   readonly params: ReplayParams;
-  /** Whether to use the driver's defaults for `reliable` and `tether`, which may be false. */
+  /** Whether to keep the driver's defaults for `reliable` and `tether`. Otherwise both default to true. */
   readonly trustsDriverDefaults?: boolean;
   /** Called if the replay fails after it was opened. Default: the listener of the session. */
   readonly onError?: (error: ArchiveError) => void;
@@ -161,7 +161,8 @@ class ReplayOpening {
 
   #replayTimeoutError({ channel }: Subscription): AeronError {
     const timeoutMs = this.#session.config.settings.messageTimeoutNs / NS_PER_MS;
-    const problem = 'the archive started the replay, but no data arrived: can the archive reach replayChannel?';
+    const problem =
+      'the archive started the replay, but no data arrived. Check that the archive can reach replayChannel:';
     const details = withFields`recordingId=${this.#target.recordingId} replayChannel=${channel} messageTimeoutMs=${timeoutMs}`;
     return new AeronError('TIMEOUT', withFields`${problem} ${details}${connectionAdvice(channel)}`);
   }
@@ -186,7 +187,8 @@ function sessionIdOf({ relevantIdExact }: ArchiveRequest): number {
 }
 
 /**
- * Opens the request stream for a replay over a response channel. The archive identifies `subscription` by that stream.
+ * Opens the publication that carries the request for a replay over a response channel. Its `response-correlation-id`
+ * tells the archive to replay to `subscription`.
  */
 export function* openRequestStream<Step extends string>(
   { aeron, config, controlSessionId }: ArchiveSession,

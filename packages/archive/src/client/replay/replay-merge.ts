@@ -31,9 +31,9 @@ import { FROM_START, OPTIONAL_POSITION, replayFields } from '../control/replay-p
 import { stopReplay } from './replay.ts';
 
 const DEFAULT_PROGRESS_TIMEOUT_MS = 5000;
-/** The live destination is added when the replay's lag is at most the minimum of this and a quarter of a term. */
+/** The live destination is added once the replay lags by at most this many bytes, and at most a quarter of a term. */
 const LIVE_ADD_MAX_WINDOW = 32 * 1024 * 1024;
-/** An image has this many active transports when both the replay and the live stream arrive. */
+/** The image's number of active transports while it receives both the replay and the live stream. */
 const MERGED_TRANSPORT_COUNT = 2;
 
 /** The recording to replay, and its live stream. */
@@ -42,8 +42,8 @@ export interface ReplayMergeOptions {
   readonly subscription: Subscription;
   readonly session: ArchiveSession;
   /**
-   * Channel of the replay, with the `session-id` of the live stream. Its endpoint is taken from `replayDestination`. If
-   * this channel has its own endpoint with port 0, only the port is taken.
+   * The channel of the replay, with the `session-id` of the live stream. Its endpoint is taken from
+   * `replayDestination`. If this channel has an endpoint with port 0, only the port is replaced.
    */
   readonly replayChannel: string;
   /** The destination at which this client receives the replay, such as `aeron:udp?endpoint=localhost:0`. */
@@ -53,7 +53,7 @@ export interface ReplayMergeOptions {
   readonly recordingId: number;
   /** First position to read, or `FROM_START`. */
   readonly startPosition: number;
-  /** The maximum size of one read by the archive. By default the archive uses its own setting. */
+  /** The maximum size of one file read by the archive. By default the archive uses its own setting. */
   readonly fileIoMaxLength?: number | undefined;
   /** The merge fails if it makes no progress for this long, or if the live stream does not arrive. Default 5000. */
   readonly mergeProgressTimeoutMs?: number | undefined;
@@ -93,7 +93,7 @@ export class ReplayMerge {
   #isLiveAdded = false;
   /** The deadline for the live stream to arrive. */
   #liveDeadlineNs = Number.POSITIVE_INFINITY;
-  /** Whether both transports were already active when the recorded position was last requested. */
+  /** Whether both the replay and the live stream were arriving when the recorded position was last requested. */
   #isLiveActive = false;
 
   /** @throws AeronError INVALID_ARGUMENT for IPC, or if `control-mode=manual` or the `session-id` is missing. */
@@ -114,7 +114,7 @@ export class ReplayMerge {
     return this.#state.current;
   }
 
-  /** Whether only the live stream is left. */
+  /** Whether the merge is complete: the replay has stopped, and all messages come from the live stream. */
   get isMerged(): boolean {
     return this.state === 'MERGED';
   }
@@ -124,7 +124,7 @@ export class ReplayMerge {
     return this.state === 'FAILED';
   }
 
-  /** Whether the live stream has been added. */
+  /** Whether the live destination has been added to the subscription. */
   get isLiveAdded(): boolean {
     return this.#isLiveAdded;
   }
@@ -237,7 +237,7 @@ export class ReplayMerge {
     }
   }
 
-  /** Address to which the archive sends; undefined while a free port is being bound. */
+  /** The address to which the archive sends the replay. Undefined until the driver has bound an ephemeral port. */
   get #replayEndpoint(): string | undefined {
     const endpoint = ChannelUri.parse(this.#options.replayDestination).get('endpoint');
     return endpoint?.endsWith(':0') ? this.subscription.resolvedEndpoint : endpoint;
@@ -251,7 +251,7 @@ export class ReplayMerge {
     } else {
       uri.put('endpoint', this.#replayEndpoint ?? '');
     }
-    // The end of the replay must not end the image that the live stream shares.
+    // The replay and the live stream share one image, so the end of the replay must not close that image.
     uri.put('linger', '0');
     uri.put('eos', 'false');
     const { limitCounterId, ...fields } = replayFields(recordingId, uri.toString(), this.subscription.streamId, {
@@ -310,8 +310,8 @@ export class ReplayMerge {
       this.#isLiveAdded = true;
       this.#hasProgressed = true;
     }
-    // The live timeout runs only while the replay is near the end of the recording, because the driver ignores live
-    // data that is far ahead of the image.
+    // The timeout for the live stream runs only while the replay is near the end of the recording, because the driver
+    // ignores live data that is far ahead of the image.
     if (this.#hasLiveTransport || missingLength > addWindow) {
       this.#liveDeadlineNs = Number.POSITIVE_INFINITY;
     } else if (nowNs >= this.#liveDeadlineNs) {
@@ -395,7 +395,7 @@ function checkChannels(options: ReplayMergeOptions): void {
 }
 
 /**
- * The states of a merge and what may follow each of them.
+ * The states of a merge, each with the states that may follow it.
  *
  * @source aeron-archive/ReplayMerge
  */
@@ -408,13 +408,13 @@ const MERGE_STATES = {
   REPLAY: ['CATCHUP', 'FAILED', 'CLOSED'],
   /** Reading the replay up to the recorded position that the archive last reported. */
   CATCHUP: ['ATTEMPT_LIVE_JOIN', 'MERGED', 'FAILED', 'CLOSED'],
-  /** Requesting the recorded position again, and adding or using the live stream if the replay is near it. */
+  /** Requesting the recorded position again, and adding the live destination if the replay has nearly caught up. */
   ATTEMPT_LIVE_JOIN: ['CATCHUP', 'FAILED', 'CLOSED'],
-  /** Only the live stream is left. */
+  /** The replay has stopped, and all messages come from the live stream. */
   MERGED: ['CLOSED'],
   FAILED: ['CLOSED'],
   CLOSED: [],
 } as const satisfies Transitions<string>;
 
-/** Name of a state. */
+/** The name of a state of a `ReplayMerge`. */
 export type MergeState = keyof typeof MERGE_STATES;

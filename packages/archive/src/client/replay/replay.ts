@@ -32,7 +32,9 @@ export class Replay {
   }
 }
 
-/** Stops a replay without waiting. If its request is still pending, it is stopped when the response arrives. */
+/**
+ * Stops a replay without waiting. If the start request is still pending, stops the replay once the response arrives.
+ */
 export function stopReplay(session: ArchiveSession, request: ArchiveRequest): void {
   if (session.state !== 'CONNECTED' || session.aeron.isClosed || request.error !== undefined) {
     return;

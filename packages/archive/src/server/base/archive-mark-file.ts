@@ -29,12 +29,12 @@ import { ARCHIVE_FILES_VERSION } from '../../storage/catalog-layout.ts';
 import { PAGE_LENGTH } from '../../storage/frame-cursor.ts';
 
 export const MARK_FILE_NAME = 'archive-mark.dat';
-/** The link file in the archive directory, which names the mark file's directory if that is different. */
+/** A file in the archive directory that holds the path of the mark file's directory, if the two differ. */
 export const MARK_LINK_NAME = 'archive-mark.lnk';
 
 /** Bytes before the error log. */
 const HEADER_LENGTH = 8192;
-/** The offset of the field that shows that the owner holds a file lock. It follows Java Aeron's fields. */
+/** The offset of the flag that says that the archive holds a file lock. The flag comes after Java Aeron's fields. */
 const LOCK_MARK_OFFSET = 120;
 
 /** The layout that Java Aeron wrote before release 1.48. The mark file had no message header then. */
@@ -88,12 +88,12 @@ function layoutFrom(offset: number): MarkFileLayout {
   };
 }
 
-/** The layout of a mark file that an archive of any version has written. */
+/** Detects whether an existing mark file has the current or the old layout. */
 export function existingLayout(buffer: AtomicBuffer): MarkFileLayout {
   return buffer.getUint16(SCHEMA_ID_OFFSET) === ARCHIVE_MARK_SCHEMA.id ? MARK_FILE_LAYOUT : OLD_LAYOUT;
 }
 
-/** Checks an existing mark file's version. @returns its layout if that is the old one. @throws ArchiveError. */
+/** Checks a mark file's version. @returns `OLD_LAYOUT` if the file uses it, else undefined. @throws ArchiveError. */
 function checkExisting(buffer: AtomicBuffer, isOwnVersion: boolean): MarkFileLayout | undefined {
   const layout = existingLayout(buffer);
   const version = buffer.getInt32(layout.version);

@@ -29,7 +29,7 @@ export interface ConductorDependencies {
   readonly catalog: Catalog;
   readonly store: SegmentStore;
   readonly durability: Durability;
-  /** Logs once which explicit settings weaken the durability of protected recordings. */
+  /** Logs a one-time warning about user-set settings that weaken the durability of protected recordings. */
   readonly warnWeakSettings: () => void;
   readonly pendingChanges: PendingChanges;
   readonly recorder: AgentOutbox<RecorderCommand>;
@@ -40,7 +40,7 @@ export interface ConductorDependencies {
   /** Undefined unless recording events are enabled. */
   readonly recordingEvents: RecordingEvents | undefined;
   readonly events: ArchiveEvents;
-  /** Ids of control sessions and replications. */
+  /** Generates the ids of control sessions and replications. */
   readonly nextSessionId: () => number;
   /** Receives errors that can't be reported to a client, and those that operators must know about. */
   readonly onError: ErrorHandler;

@@ -27,8 +27,8 @@ export class Durability {
   /** Recordings with a failed sync. A plain retry could succeed although the OS has dropped the data. */
   readonly #failedIds = new Set<number>();
   /**
-   * The last result of `poll` for each recording. `poll` returns it again until the catalog entry with a newer position
-   * is durable.
+   * The last result of `poll` for each recording. `poll` keeps returning this position until a newer one has been
+   * synced to the catalog.
    */
   readonly #ackedPositions = new Map<number, number>();
   /**
@@ -41,7 +41,7 @@ export class Durability {
     this.#truncatedIds = new Set(dependencies.catalog.entries.map(({ recordingId }) => recordingId));
   }
 
-  /** Returns the state that the recorder needs. */
+  /** Returns the state that the recorder needs to sync this recording. */
   describe({ recordingId, startPosition, segmentFileLength, termBufferLength }: RecordingDescriptor): SyncedRecording {
     const durablePosition = this.#dependencies.catalog.durablePosition(recordingId);
     return {
@@ -58,7 +58,7 @@ export class Durability {
     return this.#revisions.get(recordingId) ?? 0;
   }
 
-  /** Starts a sync of the data up to this position, unless it is durable. */
+  /** Asks the recorder to sync the recording up to `position`, unless it is already durable or a sync has failed. */
   request(recording: RecordingDescriptor, position: number): void {
     const synced = this.describe(recording);
     if (synced.durablePosition < position && !this.#failedIds.has(recording.recordingId)) {
@@ -111,7 +111,7 @@ export class Durability {
     catalog.setDurablePosition(recordingId, catalog.durablePosition(recordingId), FAILED_SYNC_BOOT);
   }
 
-  /** The recording was truncated. Other data may be written at the removed positions. */
+  /** Called after a truncation. Starts a new revision, because new data may be written at the removed positions. */
   onTruncated(recordingId: number): void {
     this.#revisions.set(recordingId, this.revisionOf(recordingId) + 1);
     this.#truncatedIds.add(recordingId);
@@ -126,11 +126,11 @@ export class Durability {
   }
 
   /**
-   * Makes a recording durable before it is extended, if one of its syncs has failed. Otherwise new data would follow
-   * data that may never reach the disk. It also makes a truncation durable in the segment files, because recovery
-   * accepts all frames that it finds in an active recording.
+   * Prepares a recording to be extended. If one of its syncs has failed, this method first makes it durable, so that
+   * new data never follows data that may not reach the disk. It also makes any truncation durable in the segment files,
+   * because recovery accepts all frames that it finds in an active recording.
    *
-   * @returns whether the recording may be extended now. If not, call it again in a later duty cycle.
+   * @returns whether the recording may be extended now. If not, call this method again in a later duty cycle.
    * @throws the errors of `pollRewritten`.
    */
   pollExtendable(recording: RecordingDescriptor): boolean {
@@ -166,7 +166,7 @@ export class Durability {
    * Verifies and rewrites the unsynced tail of a stopped recording, one segment per call.
    *
    * @returns whether the recording is durable.
-   * @throws ArchiveError if a part of it is gone; or what the file system reports.
+   * @throws ArchiveError if some of the unsynced data was lost; file system errors.
    */
   pollRewritten(recording: RecordingDescriptor): boolean {
     const { catalog, sessions, store } = this.#dependencies;

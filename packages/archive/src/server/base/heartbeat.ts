@@ -55,7 +55,7 @@ export class Heartbeat {
   }
 }
 
-/** A thread counts as stalled after this many missed heartbeats, which is when the health probes report it too. */
+/** A thread counts as stalled after this many missed heartbeats. The health probes use the same threshold. */
 const MAX_MISSED_COUNT = 5;
 
 /** Logs when the heartbeat of an archive thread stops, and when it resumes. */
@@ -73,7 +73,7 @@ export class StallReporter {
     this.#logger = logger;
   }
 
-  /** Call this method once per heartbeat interval. It counts calls, so that a step of the wall clock is no stall. */
+  /** Call once per heartbeat interval. It counts calls, not time, so a clock jump is not mistaken for a stall. */
   check(): void {
     const beatMs = this.#counter.get();
     if (beatMs !== this.#lastBeatMs) {

@@ -16,7 +16,7 @@ export interface RecordingRange {
 /** The segment files that a migration will rename, and the range of each affected recording before and after. */
 export interface PendingMigration {
   readonly type: 'migrate';
-  /** Names in the archive directory. */
+  /** Pairs of old and new file names, relative to the archive directory. */
   readonly renames: readonly (readonly [from: string, to: string])[];
   readonly recordings: readonly {
     readonly recordingId: number;
@@ -30,7 +30,7 @@ export interface MigrationDependencies {
   readonly catalog: Catalog;
 }
 
-/** Plans the renames. `checkMigration` has checked the recordings. */
+/** Plans the segment file renames. The caller must have validated both recordings with `checkMigration`. */
 export function planMigration(source: RecordingDescriptor, destination: RecordingDescriptor): PendingMigration {
   const { startPosition, stopPosition, segmentFileLength } = source;
   const renames: [string, string][] = [];
@@ -99,7 +99,7 @@ export function undoMigration(
   applyMigration(undo, dependencies);
 }
 
-/** Finishes a migration that a kill interrupted. @returns a description of the action, for the operator. */
+/** Finishes a migration that a crash interrupted. @returns a log message that says what was done. */
 export function finishMigration(migration: PendingMigration, dependencies: MigrationDependencies): MessageText {
   const ids = migration.recordings.map(({ recordingId }) => recordingId).join(', ');
   const isExpected = migration.recordings.every(({ recordingId, before, after }) => {
@@ -120,7 +120,7 @@ export function finishMigration(migration: PendingMigration, dependencies: Migra
   return withFields`completed an interrupted segment migration: recordingIds=${ids}`;
 }
 
-/** Compares ranges. A stop position of -1 matches any, because an active destination may have stopped since. */
+/** Compares ranges. An expected stop position of -1 matches any, because the recording may have stopped since. */
 function isSameRange(recording: RecordingRange, { startPosition, stopPosition }: RecordingRange): boolean {
   return recording.startPosition === startPosition && [recording.stopPosition, NULL_POSITION].includes(stopPosition);
 }

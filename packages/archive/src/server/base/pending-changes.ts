@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps a file that lists the unfinished changes that affect several segment files. If the archive is killed during
- * such a change, the next start finishes the change. That start first checks the change against the catalog, because
- * another archive may have used the directory in between.
+ * A journal file of unfinished changes that affect several segment files. If the archive is killed during such a
+ * change, it completes the change when it restarts. It first checks the change against the catalog, because another
+ * archive may have used the directory in the meantime.
  */
 import {
   type ComponentLogger,
@@ -27,7 +27,7 @@ import { finishMigration, type PendingMigration, type RecordingRange } from './m
 /** Segment files to be deleted. */
 export interface PendingDeletion {
   readonly type: 'delete';
-  /** Names in the archive directory. */
+  /** File names, relative to the archive directory. */
   readonly fileNames: readonly string[];
 }
 
@@ -86,7 +86,7 @@ export class PendingChanges {
     }
   }
 
-  /** Finishes the changes of an archive that was killed. A change that fails does not prevent the start. */
+  /** Completes the changes that a crash interrupted. If a change fails, that is logged and startup continues. */
   finish(catalog: Catalog, logger: ComponentLogger): void {
     const store = this.#store;
     for (const change of this.#read(logger)) {
@@ -147,7 +147,7 @@ export class PendingChanges {
     this.#storedVersion = this.#version;
   }
 
-  /** Waits until the file has the current list or a later one. Concurrent tasks share one background write. */
+  /** Stores the list, and waits until this or a later version is on disk. Concurrent tasks share one write. */
   *#writeInBackground(): Task<void> {
     const version = ++this.#version;
     while (this.#storedVersion < version) {
@@ -237,7 +237,7 @@ function isPendingChange(value: Partial<PendingDeletion> | Partial<PendingMigrat
   );
 }
 
-/** Matches the names of segments and time indexes. No such name can lead out of the archive directory. */
+/** Matches the file names of segments and time indexes. It rules out path traversal. */
 const FILE_NAMES = /^\d+(-\d+\.rec(\.del)?|\.time)$/;
 
 function isNames(value: unknown): value is readonly string[] {

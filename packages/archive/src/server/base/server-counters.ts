@@ -9,7 +9,7 @@ import { type ArchiveCounterDetails, archiveCounter, type FileIoCounterIds } fro
 import type { ArchiveConfig } from '../../config/archive-config.ts';
 import type { ArchiveThread } from '../../config/idle-strategies.ts';
 
-/** Ids of the counters with the duty cycles of one agent. */
+/** Ids of the counters that measure the duty cycles of one agent. */
 export interface CycleCounterIds {
   readonly maxCycleTime: number;
   readonly cycleTimeThresholdExceeded: number;
@@ -34,7 +34,7 @@ export interface ServerCounters {
   };
 }
 
-/** Adds all counters of the archive at the same time. */
+/** Registers all counters of the archive concurrently. */
 export async function addServerCounters(
   aeron: Aeron,
   archiveId: bigint,
@@ -98,7 +98,7 @@ function addCycleCounters(
   });
 }
 
-/** Shows in counters how long the duty cycles of an agent take. */
+/** Creates a tracker that reports an agent's duty cycle times in the given counters. */
 export function cycleTracker(
   { valuesBuffer }: CountersReader,
   { maxCycleTime, cycleTimeThresholdExceeded }: CycleCounterIds,

@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Work that takes many duty cycles of the conductor. A session that fails ends, and does not affect the others. */
+/**
+ * Runs sessions: units of work that take many duty cycles of the conductor. A failed session is closed, and does not
+ * affect the others.
+ */
 import type { ErrorHandler } from '@aeron/core';
 import { isAeronError, type Job, type Task, toError, until } from '@aeron/core/internal';
 
 export interface Session {
-  /** One step. If it throws, the session has failed. @returns the work count. */
+  /** Runs one step of the session. If it throws, the session has failed. @returns the work count. */
   doWork(nowNs: number): number;
   /** Whether nothing is left to do. The session is then closed and removed. */
   readonly isDone: boolean;
-  /** Whether the conductor may sleep, because this session's work causes a wake-up or can wait 100 ms. */
+  /** Whether the conductor may sleep: new work for this session either wakes the conductor or can wait 100 ms. */
   readonly isDormant?: boolean;
-  /** Reports the failure to the client that waits for the session. `close` follows. */
+  /** Reports the failure to the client that waits for the session. `close` is called afterwards. */
   fail?(error: Error): void;
   /** Releases everything that the session holds. Called once. */
   close(): void;
@@ -23,7 +26,7 @@ export class Sessions {
   readonly #onError: ErrorHandler;
   #hasSyncPermit = true;
 
-  /** @param onError receives what a session throws. */
+  /** @param onError receives the errors that sessions throw. */
   constructor(onError: ErrorHandler) {
     this.#onError = onError;
   }
@@ -38,8 +41,8 @@ export class Sessions {
   }
 
   /**
-   * Acquires the permit to block for up to two syncs. There is only one permit per duty cycle, so that a slow disk
-   * can't starve other agents.
+   * Acquires the permit to block the thread for up to two file syncs. There is only one permit per duty cycle, so that
+   * a slow disk can't starve other agents.
    */
   tryAcquireSyncPermit(): boolean {
     const isFree = this.#hasSyncPermit;
@@ -71,7 +74,7 @@ export class Sessions {
   doWork(nowNs: number): number {
     this.#hasSyncPermit = true;
     let workCount = 0;
-    // Iterate backwards, since sessions are added and removed in the meantime.
+    // Iterate backwards, because sessions are added and removed during the loop.
     for (let i = this.#sessions.length - 1; i >= 0; i--) {
       const session = this.#sessions[i] as Session;
       let hasFailed = false;
@@ -90,7 +93,7 @@ export class Sessions {
     return workCount;
   }
 
-  /** Closes the newest first, because a session may report its end to an older one. */
+  /** Closes all sessions, newest first, because a closing session may notify an older one. */
   closeAll(): void {
     for (const session of this.#sessions.splice(0).reverse()) {
       this.#runSafely(() => session.close());

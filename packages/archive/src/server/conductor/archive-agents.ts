@@ -52,7 +52,7 @@ export interface AgentDependencies {
   readonly fileIoCounterIds: ServerCounters['fileIo'];
   readonly queues: AgentQueues<ArchiveQueueContents>;
   readonly wakeFile: WakeFile | undefined;
-  /** For an agent with a dedicated thread. */
+  /** Measures the duty cycle times. Set only if the agent has a dedicated thread. */
   readonly tracker?: DutyCycleTracker;
   /** Receives the errors that are not reported to a client. */
   readonly onError: ErrorHandler;
@@ -88,19 +88,21 @@ function storageDependencies(
   return { files, mapper, clock, counters, fileIo, config, checksum: checksums[agent], wakeFile, schedule };
 }
 
-/** Combines all agents into one, for the single-threaded modes. */
+/** Combines the conductor, the recorder and the replayer into one agent, for the single-threaded modes. */
 export function createSharedAgent(
   dependencies: AgentDependencies,
   conductor: Agent & { readonly isIdle: boolean },
 ): Agent {
   const replayer = createReplayer(dependencies);
   const recorder = createRecorder(dependencies, () => conductor.isIdle && !replayer.hasSessions);
-  // Agents close in this order. The conductor is last, because it needs to know where recordings and replays have
-  // ended.
+  // Agents close in this order. The conductor is last, because it needs the final positions of recordings and replays.
   return new CompositeAgent([recorder, replayer, conductor], conductor.roleName, dependencies.platform);
 }
 
-/** Creates the queues between the threads. Sending wakes the receiver through the wait queue of one of its counters. */
+/**
+ * Creates the queues between the threads. A send wakes the receiving thread, through the wait queue of that thread's
+ * `maxCycleTime` counter.
+ */
 export function threadQueues(
   memory: RingQueueMemory<ArchiveQueueContents>,
   cycles: ServerCounters['cycles'],

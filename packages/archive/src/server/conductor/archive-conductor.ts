@@ -28,7 +28,7 @@ import type { ArchiveQueueContents } from './archive-agents.ts';
 import type { ControlSessions } from './control-sessions.ts';
 import type { ServerOperations } from './server-operations.ts';
 
-/** The interval at which the Aeron client is invoked. */
+/** The interval at which the conductor polls its Aeron client and updates its counters. */
 const TICK_NS = 1_000_000;
 const REPLIES_PER_CYCLE = 100;
 
@@ -92,7 +92,7 @@ export class ArchiveConductor implements Agent {
   onClose(): void {
     this.#heartbeat.close();
     while (this.#takeReplies() > 0) {
-      // there may be more replies than one call takes
+      // one call handles only a limited number of replies
     }
     this.#archive.dependencies.sessions.closeAll();
   }
@@ -104,7 +104,7 @@ export class ArchiveConductor implements Agent {
     workCount += this.#takeReplies();
     workCount += this.#controlSessions.poll();
     workCount += sessions.doWork(nowNs);
-    // Not done in `#onTick`, because the thread may park for a long time before the next tick.
+    // This is not in `#onTick`, because the thread may park for a long time before the next tick.
     this.#controlSessions.announceStorageSpace(nowNs);
     this.isIdle = workCount === 0 && this.#ownsThread;
     if (sessions.areDormant) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads the requests of all clients, finds the control session of each, and calls the request table. An invalid request
- * affects only the client that sent it.
+ * Reads the requests of all clients, finds the control session of each request, and calls its handler in
+ * request-table.ts. An invalid request affects only the client that sent it.
  *
  * @source aeron-archive/ControlSessionAdapter
  */
@@ -44,11 +44,11 @@ type Messages = (typeof ARCHIVE_SCHEMA)['messages'];
 type RequestHandler = (message: SbeFlyweight, archive: ServerOperations, request: ControlRequest) => unknown;
 
 const FRAGMENTS_PER_POLL = 10;
-/** Result of a request that only succeeds or fails. */
+/** The result value in the response to a request that returns nothing. */
 const NO_RESULT = 0;
-/** Maximum sessions per request image. A client needs more than one only if it retries its connect request. */
+/** Maximum control sessions per client publication. A client needs several only if it retries its connect request. */
 const MAX_SESSIONS_PER_IMAGE = 10;
-/** The requests that delete, move or copy recorded data. They are logged. */
+/** Matches the names of the requests that delete, move or copy recorded data. These requests are logged. */
 const CHANGE_REQUESTS = /Truncate|Purge|Segments|Replicate|Retention/;
 /** Maximum sessions per peer that exist only to deliver a "too many sessions" rejection. */
 const REJECTED_SESSIONS_MAX = 16;
@@ -59,7 +59,10 @@ const REJECTED_SESSIONS_MAX = 16;
  */
 const MAX_REQUEST_LENGTH = 32 * 1024;
 
-/** Stop requests are served even after the response channel closed, because clients send them just before closing. */
+/**
+ * The template ids of stop requests. They are served even after the response channel has closed, because clients send
+ * them just before closing.
+ */
 const STOP_REQUESTS: ReadonlySet<number> = new Set(
   Object.entries(ARCHIVE_SCHEMA.messages)
     .filter(([name]) => /^Stop(Recording|Replay|AllReplays|Replication)/.test(name))
@@ -119,7 +122,7 @@ export class ControlSessions {
     }
   }
 
-  /** Serves some requests of each client. */
+  /** Serves a limited number of requests from each client. */
   poll(): number {
     let fragmentCount = 0;
     for (const { subscription, reader } of this.#inputs) {
@@ -169,8 +172,8 @@ export class ControlSessions {
   }
 
   /**
-   * Sends an error response to an unknown request from a newer release. Such a request starts with the same fields as a
-   * keep-alive.
+   * Sends an error response to an unknown request from a newer release. The request is decoded as a `KeepAliveRequest`,
+   * because both start with the same fields.
    */
   #onUnknown(buffer: AtomicBuffer, offset: number, length: number, image: Image): ControlledAction {
     const error = newerMessageError(ARCHIVE_SCHEMA, buffer, offset, length);
@@ -220,7 +223,7 @@ export class ControlSessions {
       session.activate();
       checkPermissions(REQUIREMENTS[name], message, request.permissions, this.#archive.dependencies.catalog);
       const result = handle(message, this.#archive, request);
-      // A member of a cluster logs its retention and its repairs itself.
+      // Don't log the requests of a cluster member, which logs its own retention and repair actions.
       if (!session.protectsRecordings && CHANGE_REQUESTS.test(name)) {
         this.#logChange(name, message, image);
       }
@@ -245,7 +248,7 @@ export class ControlSessions {
     const details = withFields`request=${name}${recordingId === undefined ? '' : withFields` recordingId=${recordingId}`} source=${sourceIdentity}`;
     this.#archive.dependencies.logger.log(
       'RECORDING_CHANGED',
-      withFields`client requested a recording change: ${details}`,
+      withFields`client requested to delete, move or copy recorded data: ${details}`,
     );
   }
 
@@ -422,7 +425,7 @@ const EVENTS_BY_TEMPLATE: ReadonlyMap<number, keyof Events> = new Map(
 
 const TEMPLATE_ID_OFFSET = 2;
 
-/** Logs a request as it was received, if its event is on. Credentials are redacted. */
+/** Writes the raw request to the event log, if its event type is enabled. Credentials are redacted. */
 function logRequest(events: ArchiveEvents, message: SbeFlyweight): void {
   if (events.isAnyOn) {
     const { buffer, messageStart, encodedLength } = message;

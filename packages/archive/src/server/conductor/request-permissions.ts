@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lists the permission that each archive request needs, and builds the subjects for the authorisation service. A new
- * request does not compile until it has a row here. See docs/internals/archive.md#permissions.
+ * Lists the permission that each archive request needs, and builds the subjects for the authorisation service. Adding a
+ * request type without a row here is a compile error. See docs/internals/archive.md#permissions.
  */
 
 import type { AuthorisationSubject } from '@aeron/client/low-level';
@@ -19,7 +19,7 @@ import { requireRecording } from '../rules/recording-rules.ts';
  * - `read`, `change`: that permission on each recording that the request names.
  * - `record`: the permission to own recordings.
  * - `readsAll`, `unlimited`, `local`: see `Permissions`.
- * - `readsFiles`: the same as `readsAll`. No grant gives this permission.
+ * - `readsFiles`: the permission to read service files, checked like `readsAll`. A grant can't give it.
  */
 type Requirement =
   | 'session'
@@ -99,8 +99,9 @@ type ExtensionRequestName = {
 type JavaRequestName = Exclude<RequestName, ExtensionRequestName>;
 
 /**
- * A policy written for Java Aeron does not know the extension requests, so each is authorised as its nearest Java
- * requests. An extension can thus neither bypass a deny-list nor be blocked by an allow-list.
+ * An authorisation service written for Java Aeron does not know the requests that this implementation adds. Each of
+ * them is therefore authorised as the most similar Java requests. So it can neither bypass a deny-list nor be blocked
+ * by an allow-list.
  */
 const NEAREST_JAVA_REQUESTS: Record<ExtensionRequestName, readonly [JavaRequestName, ...JavaRequestName[]]> = {
   ProtectRecordingsRequest: ['ArchiveIdRequest'], // Affects only the session, and records nothing.
@@ -121,7 +122,7 @@ export function actionIdsOf(name: RequestName): number[] {
   return names.map((each) => ARCHIVE_SCHEMA.messages[each].templateId);
 }
 
-/** The fields by which requests name recordings, streams and channels. */
+/** The request fields that refer to recordings, streams and channels. */
 export interface TargetFields {
   readonly recordingId?: number | bigint;
   readonly srcRecordingId?: number | bigint;
@@ -161,7 +162,9 @@ export function checkPermissions(
   if (requirement === 'unlimited') {
     permissions.reject("only a cluster member or a client on the archive's host may replicate recordings");
   } else if (requirement === 'readsAll' && !permissions.readsAll) {
-    permissions.reject("this client cannot bound a replay by a counter on the archive's host");
+    permissions.reject(
+      "this client cannot bound a replay by a counter on the archive's host: that requires permission to read all recordings",
+    );
   } else if (requirement === 'readsFiles' && !permissions.readsAll) {
     permissions.reject('only a client with a member key or a replica key may read service files');
   } else if (requirement === 'record' && !permissions.mayRecord) {

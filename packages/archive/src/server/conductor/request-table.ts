@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The handlers of all requests within a control session. A handler runs after the request is validated and authorised.
- * Its return value is the result in the response, and any error that it throws is sent to the client.
+ * Its return value, or the error that it throws, is sent to the client.
  */
 
 import { ChannelUri } from '@aeron/codecs/internal';
@@ -174,7 +174,7 @@ export const REQUESTS = {
     session.responses.fileChunk(correlationId, readTimes(dependencies.store, recordingId, position));
   },
   ProtectRecordingsRequest: (_message, { dependencies }, { session }) => {
-    // A member or backup in another process can't see this archive's retention settings, so the archive checks them.
+    // Check the retention settings here, because a member or backup in another process can't see them.
     const problem = clusterRetentionProblem(dependencies.config, []);
     if (problem !== undefined) {
       throw new ArchiveError('GENERIC', problem);
@@ -236,7 +236,7 @@ function requestedReplay(
   return tokenOf(message) === undefined ? requested : { ...requested, responseCorrelationId: image.correlationId };
 }
 
-/** Reads the replication request of an older client. Its missing fields get their defaults. */
+/** Parses a replication request in the format of older clients. The fields that it lacks get their defaults. */
 function requestedReplication(
   message: ReplicateRequestFlyweight | TaggedReplicateRequestFlyweight,
 ): RequestedReplication {

@@ -38,7 +38,7 @@ const RETENTION_INTERVAL_NS = 60_000_000_000;
 const result = new RetentionResultFlyweight();
 
 interface RetentionRules extends RetentionLimits {
-  /** Undefined: all streams. */
+  /** The streams to which the limits apply. Undefined means all streams. */
   readonly streamIds: readonly number[] | undefined;
   readonly isDryRun: boolean;
   /** Selects the recordings that may be deleted; by default all. Other recordings don't count towards the limits. */
@@ -54,7 +54,7 @@ interface RetentionOutcome extends RetentionDeletion {
 /** Yielded by a step that is waiting for the disk. */
 const WAITING = 'WAITING';
 
-/** Yields after each step: an outcome, or undefined if the step had none. */
+/** One retention run over all recordings. Each step yields the outcome of a deletion, `WAITING` or undefined. */
 type RetentionPass = Generator<RetentionOutcome | typeof WAITING | undefined, undefined>;
 
 function* retentionPass(archive: ServerOperations, rules: RetentionRules): RetentionPass {
@@ -80,8 +80,8 @@ function* retentionPass(archive: ServerOperations, rules: RetentionRules): Reten
   }
   const retained = [...recordings.values()];
   for (const deletion of planRetention(retained, effectiveLimits(archive, rules, retained), segmentTimes.nowMs)) {
-    // Skip a deletion that is out of date. Clients were served between the steps, and one of them may have extended,
-    // truncated or purged the recording.
+    // Skip a deletion that is out of date. Between the steps, a client may have extended, truncated or purged the
+    // recording.
     if (
       recordings.get(deletion.recordingId)?.descriptor.stopPosition === catalog.find(deletion.recordingId)?.stopPosition
     ) {
@@ -105,7 +105,7 @@ function effectiveLimits(
     segmentTimes.isPauseReported = true;
     dependencies.logger.log(
       'RETENTION_DELAYED',
-      withFields`age-based retention is suspended for one hour after this start, because by the wall clock more than a day has passed since data was last recorded: gapMs=${gapMs}. If the clock is ahead, correct it now. Otherwise no action is needed`,
+      withFields`age-based retention is suspended for one hour after startup. The system clock may be ahead: it shows that no data was recorded for more than a day: gapMs=${gapMs}. If the clock is ahead, correct it now. Otherwise no action is needed`,
     );
   }
   return { ...limits, maxAgeMs: undefined };
@@ -168,7 +168,10 @@ export class Retention implements Session {
     return this.#pass === undefined;
   }
 
-  /** Runs one step. The first pass is delayed by one interval, so that an operator can still correct wrong limits. */
+  /**
+   * Runs one step. The first pass is delayed by one interval, so that an operator can correct wrong limits before any
+   * data is deleted.
+   */
   doWork(nowNs: number): number {
     this.#nextNs ??= nowNs + RETENTION_INTERVAL_NS;
     if (this.#pass === undefined && nowNs < this.#nextNs) {
@@ -192,7 +195,7 @@ export class Retention implements Session {
       }
       this.#warnSlowStreams();
     } catch (error) {
-      // an error ends only this pass, and the next pass runs as usual
+      // An error aborts only this pass. The next pass runs as usual.
       this.#archive.dependencies.onError(toError(error));
     }
     this.#pass = undefined;

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads the protected recordings slowly, in a loop, so that corruption is found while other copies are intact. */
+/**
+ * Verifies the protected recordings continuously at a limited rate, to find corruption while other copies are still
+ * intact.
+ */
 import { type MessageText, toError, withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ServerOperations } from './server-operations.ts';
 
-/** The delay before each pass. */
+/** The delay before each pass over all recordings. */
 const PASS_DELAY_NS = 10e9;
 const STEP_INTERVAL_NS = 1e9;
 /** The maximum number of bytes to read in one duty cycle. */
@@ -70,7 +73,10 @@ export class Scrubber implements Session {
     }
   }
 
-  /** Verifies a recording up to its end position at the start of the call, since it may grow faster than it is read. */
+  /**
+   * Verifies a recording up to its current end. The end is not updated, because the recording may grow faster than it
+   * is read.
+   */
   *#scrubRecording(recordingId: number): Generator<number, void> {
     const { dependencies, integrity, recordings } = this.#archive;
     const { catalog } = dependencies;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Serves the requests that remove segments from recordings, or add segments to them. The positions in the catalog
- * change first, then the files. Each request gets its response when its change of the catalog is durable.
+ * Serves the requests that remove segments from recordings, or add segments to them. The positions in the catalog are
+ * updated before the files are changed. The response is sent once the catalog update is durable.
  */
 
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
@@ -143,7 +143,7 @@ export class Segments {
     });
   }
 
-  /** Detaches the segments before a position from the recording. Their files stay. @throws ArchiveError. */
+  /** Detaches the segments before a position from the recording, without deleting their files. @throws ArchiveError. */
   detach(request: ControlRequest, recordingId: number, newStartPosition: number): void {
     this.#checkNewStart(recordingId, newStartPosition);
     this.#operations.deletions.checkNoPendingChange(recordingId);
@@ -184,8 +184,8 @@ export class Segments {
   }
 
   /**
-   * Moves all segments of one recording to the start or the end of another one. The emptied recording stays. The
-   * response is the number of files that were moved.
+   * Moves all segments of one recording to the start or the end of another one. The source recording remains in the
+   * catalog, but is empty. The response is the number of files that were moved.
    *
    * @throws ArchiveError if the recordings or their files do not fit together.
    */
@@ -265,7 +265,10 @@ export class Segments {
     );
   }
 
-  /** Zeroes a segment from `position` and syncs it. An error counts as a failed sync of the preceding data. */
+  /**
+   * Zeroes a segment from `position` on, and syncs it. After an error, the data before `position` may not be durable
+   * either.
+   */
   #clearTail(recording: RecordingDescriptor, position: number): void {
     try {
       this.#dependencies.store.clearTail(recording, position);
@@ -275,7 +278,7 @@ export class Segments {
     }
   }
 
-  /** Compacts the catalog if that is worthwhile. An error does not fail the request, since a later purge retries. */
+  /** Compacts the catalog if needed. An error does not fail the request, because the next purge tries again. */
   *#compactCatalog(): Task<void> {
     const { catalog, sessions } = this.#dependencies;
     try {
@@ -316,15 +319,15 @@ function checkNotInUse(replays: readonly ActiveReplay[], problem: MessageText): 
   }
 }
 
-// Tracks when segments were last written, by the monotonic clock. With that clock, a jump of the wall clock can't make
-// data look older than it is, and a file with a time in the future still ages.
+// Tracks when segments were last written, using the monotonic clock. So a jump of the wall clock can't make data look
+// older than it is, and a file whose modification time is in the future still ages.
 //
-// A write must have happened between two checks of its file, so the file's modification time is clamped to that range.
-// Files that existed at startup have no earlier check, so their age comes from the wall clock. That age is computed
-// from both the wall clock at startup and the current wall clock, and the lower result is used.
+// If a file changed between two checks, its modification time is clamped to the time between those checks. Files that
+// existed at startup have no earlier check, so their age comes from the wall clock. That age is computed from both the
+// wall clock at startup and the current wall clock, and the lower result is used.
 
 interface SegmentObservation {
-  /** When the file was last checked. Any change that is not recorded here happened later. */
+  /** When the file was last checked. Any write that is not yet in `write` happened after this time. */
   seenMs: number;
   /** The file's wall-clock modification time, and the monotonic time range in which the write happened. */
   write?: { readonly modifiedMs: number; readonly earliestMs: number; readonly latestMs: number };
@@ -356,7 +359,7 @@ export class SegmentTimes {
    * Detects a wall clock that was ahead at startup: a gap of more than a day between the last segment write and the
    * startup. Writes in the hour before startup are ignored, since a previous run may have had the same wrong clock.
    *
-   * @param writtenMs what `writtenMs` returned for all segments.
+   * @param writtenMs the last write time of each segment.
    * @returns the gap while age-based retention must be suspended, and otherwise 0.
    */
   suspectGapMs(writtenMs: readonly number[]): number {
@@ -385,8 +388,9 @@ export class SegmentTimes {
   }
 
   /**
-   * Computes a lower bound for the file times of each recording: the maximum start timestamp of that recording and all
-   * earlier ones. An older file time comes from a clock that was behind. Future start timestamps are ignored.
+   * Computes a lower bound for the file modification times of each recording: the maximum start timestamp of that
+   * recording and all earlier ones. An older modification time means that the clock was behind. Start timestamps in the
+   * future are ignored.
    *
    * @param recordings sorted by id.
    * @returns wall-clock times, by recording id.
@@ -402,7 +406,7 @@ export class SegmentTimes {
     return timesMs;
   }
 
-  /** Returns when a segment was last written, on the clock of `nowMs`. `notBeforeMs` is a wall-clock lower bound. */
+  /** Returns when a segment was last written, in monotonic time. `notBeforeMs` is a lower bound in wall-clock time. */
   writtenMs(recordingId: number, basePosition: number, notBeforeMs = 0): number {
     const { nowMs } = this;
     const modifiedMs = this.#store.modifiedMs(recordingId, basePosition);
@@ -418,7 +422,7 @@ export class SegmentTimes {
   }
 }
 
-/** The minimum term length. */
+/** The number of bytes per read in the search for the first frame. It equals the minimum term length. */
 const CHUNK_LENGTH = 64 * 1024;
 
 export interface DetachedSegments {

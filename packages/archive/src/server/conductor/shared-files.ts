@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Lets other members and backups read the files of a cluster's services. The member that uses this archive tells the
- * archive which directory holds those files. The reader of a file verifies the bytes against its own snapshot. See
+ * archive which directory holds those files. Whoever reads a file verifies its bytes against their snapshot. See
  * docs/internals/recovery.md#service-files.
  */
 import type { ReadFileRequestFields } from '@aeron/codecs/internal-archive';
@@ -18,12 +18,15 @@ const MAX_REPORT_COUNT = 64;
 /** A valid file name has no path separator, so it can't lead out of the directory. */
 const FILE_NAME = /^[\w.+-]{1,200}\.dat$/;
 
-/** A file in each service's directory, with one line `FILE_NAME POSITION` per corruption that readers reported. */
+/** The file in each service's directory that lists reported corruption, with one `<file name> <position>` per line. */
 export const CORRUPTION_REPORTS_NAME = 'reported';
 
 export class SharedFiles {
   readonly #platform: Pick<Platform, 'clock' | 'files'>;
-  /** The shared directory by cluster id. A share outlives its session, so the files stay readable during a restart. */
+  /**
+   * The shared directories by cluster id. Entries outlive the member's session, so files stay readable while it
+   * restarts.
+   */
   readonly #shares = new Map<number, { directory: string; readNs?: number }>();
 
   constructor(platform: Pick<Platform, 'clock' | 'files'>) {
@@ -55,8 +58,8 @@ export class SharedFiles {
   }
 
   /**
-   * Sends as much of the range as the file has, with zeros for bad sectors. The session serves no further request until
-   * the client has received these bytes.
+   * Sends the requested byte range, up to the end of the file. Unreadable sectors are sent as zeros. The session serves
+   * no further request until the client has received these bytes.
    *
    * @throws ArchiveError.
    */
@@ -74,7 +77,7 @@ export class SharedFiles {
     if (!isRange || serviceId < 0 || !FILE_NAME.test(fileName)) {
       throw new ArchiveError('GENERIC', withFields`invalid file request: ${details}`);
     }
-    // With a single share the cluster id is ignored, so that a backup need not know it.
+    // If only one cluster shares a directory, ignore the cluster id, so that a backup need not know it.
     const share = this.#shares.size === 1 ? [...this.#shares.values()][0] : this.#shares.get(clusterId);
     if (share === undefined) {
       throw new ArchiveError(

@@ -9,8 +9,8 @@ import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 
 // Reports another archive with the same id on the same media driver, because clients would confuse the recording
-// positions of the two. This archive still starts. Java Aeron's archive refuses to start in that case. The drawback
-// there is that a killed archive can't restart until the driver has freed the counters of the dead process.
+// positions of the two. Unlike Java Aeron's archive, this one still starts. Otherwise a killed archive could not
+// restart until the driver had freed the dead process's counters.
 
 /** How long to wait for a dead archive's counters to be freed: several times the default client liveness timeout. */
 const GRACE_NS = 60e9;
@@ -52,9 +52,9 @@ export class ArchiveIdCheck implements Session {
   }
 }
 
-// Checks at start the channels on which other archives reach this archive. Otherwise a wrong channel would show only at
-// the first replication, which is often during a failover. Problems are only warnings, because the archive can still
-// record and replay.
+// At startup, checks the channels on which other archives reach this archive. Otherwise a wrong channel would be
+// noticed only at the first replication, which is often during a failover. Problems are only warnings, because the
+// archive can still record and replay.
 
 const PROPERTIES = {
   replicationChannel: 'aeron.archive.replication.channel',

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One request of a client, with the means to respond to it. */
+/** One request from a client, with methods to respond to it. */
 
 import type { Image } from '@aeron/client';
 import type { Identity } from '@aeron/codecs/internal';
@@ -36,13 +36,16 @@ export class ControlRequest {
     return this.#hasResponded;
   }
 
-  /** Sends a success response. @param relevantId the result. */
+  /** Sends a success response. @param relevantId the result, such as an id or a position. */
   ok(relevantId: number | bigint = 0): void {
     this.#hasResponded = true;
     this.session.responses.ok(this.correlationId, relevantId);
   }
 
-  /** Like `ok`, but responds only once `isComplete` holds. The request's recording signals follow the response. */
+  /**
+   * Like `ok`, but responds only once `isComplete` returns true. Recording signals are delayed until after the
+   * response.
+   */
   okWhen(isComplete: Completion, relevantId = 0): void {
     this.session.order.waitFor(isComplete);
     this.session.order.afterWait(() => this.ok(relevantId));

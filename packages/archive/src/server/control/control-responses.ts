@@ -24,7 +24,9 @@ import type { StorageSpace } from '../../common/storage-space.ts';
 // Sends messages to one client, in order. `send` queues a message if back pressured. Code that produces many messages,
 // such as a listing, uses `offer` and retries later. Once the connection is lost, messages are dropped.
 
-/** Attempts per offer. A failure may be momentary, for example during a term rotation. */
+/**
+ * The number of immediate attempts to offer a message. A failure may be momentary, for example during a term rotation.
+ */
 const SEND_ATTEMPTS = 3;
 
 export type DisconnectReason = 'not connected' | 'closed' | 'max position exceeded';
@@ -49,12 +51,12 @@ class ResponseChannel {
     return this.#disconnectReason;
   }
 
-  /** Whether messages wait because of back pressure from the client. */
+  /** Whether messages are queued because the client is back-pressuring the response channel. */
   get isBlocked(): boolean {
     return this.#queue.length > 0;
   }
 
-  /** Whether a quarter of the minimum term length could be sent immediately. */
+  /** Whether flow control allows more than 16 KiB (a quarter of the minimum term length) to be sent now. */
   get hasSpareCapacity(): boolean {
     return this.#publication.availableWindow > TERM_MIN_LENGTH / 4;
   }
@@ -115,7 +117,7 @@ export interface RecordingSignalInfo {
   /** Correlation id of the request that started the recording, replication or deletion. */
   readonly correlationId: number | bigint;
   readonly recordingId: number;
-  /** -1 if the signal has no position. */
+  /** -1 if the signal concerns no subscription. */
   readonly subscriptionId: number;
   /** -1 if the signal has no position. */
   readonly position: number;
@@ -226,7 +228,8 @@ export class ControlResponses extends ResponseChannel {
 
   /**
    * Tells the client about the disk space. This is an event and not an error response, because a Java cluster
-   * terminates when it gets an error about space. Like a ping, it is skipped while the response channel is filling up.
+   * terminates when it gets an error about space. Like a ping, the event is skipped while the response channel is
+   * filling up.
    */
   storageSpace(space: StorageSpace): void {
     if (this.hasSpareCapacity) {

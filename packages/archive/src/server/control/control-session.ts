@@ -49,7 +49,7 @@ const TRANSITIONS: Transitions<State> = {
   DONE: [],
 };
 
-/** The interval at which the response to a connect request is resent until the client reacts. */
+/** The interval at which the connect response is resent, until the client sends its first request. */
 const RESEND_INTERVAL_NS = 200_000_000;
 const NOT_CONNECTED = 'response channel is not connected';
 const NEVER = Number.POSITIVE_INFINITY;
@@ -61,7 +61,7 @@ export class ControlSession implements Session, SessionProxy {
   readonly order: RequestOrder;
   /** The client's principal, from the authenticator. */
   encodedPrincipal: Uint8Array = NO_PRINCIPAL;
-  /** Whether a listing is in progress. A client may request only one at a time. */
+  /** Whether a listing request, such as `listRecordings`, is in progress. A client may have only one at a time. */
   isListing = false;
   /** Whether the client requested frame checksums and syncs. */
   protectsRecordings = false;
@@ -74,7 +74,7 @@ export class ControlSession implements Session, SessionProxy {
   #responses: ControlResponses | undefined;
   /** Correlation id of the connect request, or of the last response to a challenge. */
   #correlationId: number | bigint;
-  /** The deadline for the client to connect, or to drain a back-pressured response channel. */
+  /** The deadline for the client to connect, or to read from a back-pressured response channel. */
   #deadlineNs = NEVER;
   #nextSendNs = 0;
   #endReason: MessageText = '';
@@ -117,7 +117,7 @@ export class ControlSession implements Session, SessionProxy {
     return this.#state.current === 'DONE';
   }
 
-  /** Sends responses and signals. The client must have connected. */
+  /** The sender of responses and signals. Available only after the response publication was added. */
   get responses(): ControlResponses {
     assert(this.#responses !== undefined, `client did not connect: controlSessionId=${this.sessionId}`);
     return this.#responses;
@@ -133,7 +133,7 @@ export class ControlSession implements Session, SessionProxy {
     return this.#state.current === 'AUTHENTICATED' || this.#state.current === 'ACTIVE';
   }
 
-  /** Asks the authorisation service. */
+  /** Whether the authorisation service allows this client to perform the action. */
   isAuthorised(actionId: number, subject: AuthorisationSubject): boolean {
     const { authorisationService } = this.#dependencies;
     return authorisationService.isAuthorised(ARCHIVE_SCHEMA.id, actionId, undefined, this.encodedPrincipal, subject);
@@ -338,7 +338,7 @@ export interface ControlSessionInfo {
   readonly responseChannel: string;
   readonly responseStreamId: number;
   readonly clientInfo: string;
-  /** The reason why the archive can't serve this client at all. */
+  /** If set, the archive rejects the client's connect request with this reason. */
   readonly problem: MessageText | undefined;
 }
 
@@ -361,7 +361,7 @@ class ClientLink {
     this.#pendingCounter = addCounter(aeron, controlSessionCounter(controlSessionId, info, archiveId));
   }
 
-  /** Whether the client has connected to the publication. */
+  /** Whether the client has connected to the response publication. */
   get isConnected(): boolean {
     return this.#publication?.isConnected === true;
   }
@@ -395,12 +395,12 @@ class ClientLink {
 
 // Keeps the requests of one client in order. Java Aeron needs no such class, because it starts and stops recordings
 // within one duty cycle. This archive has to wait for a response from the media driver, the recorder or the replayer.
-// Until that response arrives, the client's later requests and its signals are deferred.
+// Until that response arrives, the archive defers the client's later requests, and the signals to that client.
 
 /** The maximum time for which requests are deferred, so that a stalled disk does not make them time out. */
 const MAX_WAIT_NS = 3_000_000_000;
 
-/** Whether a request has taken effect. */
+/** Returns whether a request has taken effect. */
 export type Completion = () => boolean;
 
 class RequestOrder {
@@ -422,7 +422,7 @@ class RequestOrder {
     this.#deadlineNs = this.#clock.nanoTime() + MAX_WAIT_NS;
   }
 
-  /** Calls `send` now, or when the wait has ended. */
+  /** Calls `send` now, or defers it until the current request has completed. */
   afterWait(send: () => void): void {
     if (this.isWaiting) {
       this.#deferredSends.push(send);

@@ -35,7 +35,7 @@ const TRANSITIONS: Transitions<State> = {
 };
 
 export interface ActiveRecordingInfo {
-  /** The catalog entry, which is already active. */
+  /** The recording's catalog entry, which is already marked as active. */
   readonly recording: RecordingDescriptor;
   readonly image: Image;
   readonly startSignal: 'START' | 'EXTEND';
@@ -86,7 +86,7 @@ export class ActiveRecording implements Session {
     return this.#request.timeSource !== undefined;
   }
 
-  /** Whether `position` survives a power failure. */
+  /** Whether the data up to `position` would survive a power failure. */
   get isPositionDurable(): boolean {
     return this.#counter !== undefined && Boolean(this.#policy?.syncLevel);
   }
@@ -100,7 +100,7 @@ export class ActiveRecording implements Session {
     return this.#state.current === 'STOPPED';
   }
 
-  /** Stops at the position that has been recorded. */
+  /** Stops the recording at its current position. */
   stop(reason: string): void {
     this.#reason = reason;
     if (this.#state.current === 'INIT') {
@@ -127,13 +127,13 @@ export class ActiveRecording implements Session {
     this.#stopPosition = position;
     if (error !== undefined) {
       this.fail(new ArchiveError(error.code, error.message));
-      // A full disk has its own warning, which ends when space is freed.
+      // A full disk is not published here. It has a separate warning, which clears when space is freed.
       this.#publishFailure(error.code === 'STORAGE_SPACE' ? undefined : error.message);
     }
     this.#state.transition('STOPPED');
   }
 
-  /** Sets or clears the failure that `/ready` reports as a warning. */
+  /** Sets or clears the failure message in the counter label, from which the `/ready` endpoint reports a warning. */
   #publishFailure(message: string | undefined): void {
     const { archiveId, counters } = this.#dependencies;
     const { label } = archiveCounter('STORAGE_LOW', archiveId);
@@ -209,7 +209,7 @@ export class ActiveRecording implements Session {
   /**
    * Chooses the sync policy, starts syncing any unsynced data, and starts a new epoch if the recording is protected.
    *
-   * @returns undefined if that must wait for a later duty cycle.
+   * @returns the policy, or undefined if the caller must retry in a later duty cycle.
    */
   #prepare(): SyncPolicy | undefined {
     const { catalog, config, durability, platform, replayer, sessions } = this.#dependencies;
@@ -224,8 +224,8 @@ export class ActiveRecording implements Session {
     }
     const syncLevel = isProtected ? config.protectedSyncLevel : config.fileSyncLevel;
     if (catalog.recoveryMark(recordingId) === undefined) {
-      // Set the recovery mark (the position from which recovery verifies data) if there is none, as on a machine
-      // without a boot id. Without a mark the existing data counts as durable, so start at the current position.
+      // Recovery verifies data from the recovery mark on. The mark can be missing, as on a machine without a boot id.
+      // Existing data then counts as durable, so set the mark at the current position.
       catalog.setDurablePosition(recordingId, position);
     }
     if (syncLevel > 0) {
@@ -328,7 +328,7 @@ class TimeIndexSession implements Session {
   readonly isDormant = true;
   readonly #dependencies: ConductorDependencies;
   readonly #recording: IndexedRecording;
-  /** Index entries up to this position are kept when the index is opened. */
+  /** When the index is opened, its entries beyond this position are discarded. */
   #joinPosition: number;
   #hadCopiedTimes: boolean;
   #index: TimeIndexWriter | undefined;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The deletions of segment files that are in progress, at most one for each recording. All deletions together delete
- * only one file at a time, in the background, so that thousands of files don't delay other clients.
+ * The deletions of segment files that are in progress, at most one for each recording. Across all recordings, only one
+ * file is deleted at a time, in the background, so that thousands of files don't delay other clients.
  */
 
 import { type FileSync, type Task, until, withFields } from '@aeron/core/internal';
@@ -22,7 +22,9 @@ export interface DeletionPlan {
   readonly count: number;
   /** Whether the deletion removes the end of the recording instead of its start. */
   readonly isAtEnd?: boolean;
-  /** Called just before `apply`, since other requests may have run. @throws ArchiveError if the plan is now invalid. */
+  /**
+   * Revalidates the plan just before `apply`, as other requests may have run. @throws ArchiveError if it is invalid.
+   */
   readonly check?: () => void;
   /** Updates the catalog entry, without a sync, so that it no longer refers to the files. */
   readonly apply?: () => void;
@@ -30,17 +32,17 @@ export interface DeletionPlan {
   readonly finish?: () => Task<void>;
 }
 
-/** The only step of a deletion that adds to the work count. All other steps just wait. */
+/** The only step of a deletion task that counts as work in a duty cycle. All other steps just wait. */
 const DELETED_FILE = 'DELETE_FILE';
 
 export class Deletions {
   readonly #dependencies: ConductorDependencies;
   /** The deletions in progress, by recording id. */
   readonly #activePlans = new Map<number, DeletionPlan>();
-  /** The recordings whose end is being changed by a pending request. */
+  /** The ids of the recordings that a pending truncation or migration has locked. */
   readonly #lockedIds = new Set<number>();
   #nowNs = 0;
-  /** The time of the duty cycle that last started a file deletion. */
+  /** The start time of the duty cycle that last began a file deletion. Each cycle may begin only one. */
   #lastPermitNs = Number.NEGATIVE_INFINITY;
   /** The latest file deletion. Only one runs at a time, because deletions share a thread pool with recording syncs. */
   #lastDeletion: FileSync | undefined;
@@ -108,10 +110,10 @@ export class Deletions {
     this.#dependencies.sessions.add(session);
   }
 
-  /** Records the pending deletion, then updates and syncs the catalog. @returns false if `plan.check` fails. */
+  /** Persists the pending deletion, then updates and syncs the catalog. @returns false if `plan.check` fails. */
   *#changeCatalog(request: DeletionClient, plan: DeletionPlan, change: PendingDeletion): Task<boolean> {
     const { catalog, pendingChanges } = this.#dependencies;
-    // Record the deletion first, so that the files are deleted even after a crash that follows the catalog change.
+    // Persist the deletion first, so that the files are deleted even if a crash follows the catalog change.
     try {
       if (plan.fileNames.length > 0) {
         yield* pendingChanges.add(change);
@@ -132,7 +134,7 @@ export class Deletions {
       yield* pendingChanges.remove(change);
       throw error;
     }
-    // If this sync fails, the change remains and the deletion stays pending, so the next startup deletes the files.
+    // If this sync fails, the deletion is still persisted as pending, so the next startup deletes the files.
     yield* catalog.awaitDurable(plan.recordingId);
     return true;
   }
@@ -186,10 +188,7 @@ function busyError(recordingId: number): ArchiveError {
   return new ArchiveError('GENERIC', `another delete operation in progress for recording id: ${recordingId}`);
 }
 
-/**
- * Rethrows any error except a full disk. The deletion frees space, so it must proceed even if a full disk prevents
- * logging it.
- */
+/** Rethrows any error except a full disk. A deletion frees space, so it must proceed even if it can't be persisted. */
 function ignoreFullDisk(error: unknown): void {
   if (!isOutOfSpace(error)) {
     throw error;

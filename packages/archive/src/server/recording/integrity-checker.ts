@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Verifies recordings, records their corruption, and tells clients about it. Corrupt data is removed only when a client
- * asks for that.
+ * Verifies recordings, stores any corruption that it finds, and reports it to clients. Corrupt data is removed only
+ * when a client asks for that.
  */
 
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
@@ -37,7 +37,7 @@ export class IntegrityChecker {
     this.#recordings = recordings;
   }
 
-  /** Sends the known corruption, the newest recordings first. */
+  /** Sends the client a list of the known corrupt recordings, newest first. */
   list(request: ControlRequest, maxCount: number): void {
     const { catalog } = this.#dependencies;
     const corrupt = catalog.commitRecords.all
@@ -70,8 +70,8 @@ export class IntegrityChecker {
     }
     const knownCorruption = catalog.commitRecords.get(recordingId)?.corruption;
     if (typeof outcome !== 'number') {
-      // Prefer a previously recorded corruption at or after the requested position, even if its frame is readable
-      // again. A client can truncate only at the position of the recorded corruption.
+      // Prefer a stored corruption at or after the requested position, even if its frame is readable again. A client
+      // may truncate the recording only at the stored position.
       const reported =
         knownCorruption !== undefined && knownCorruption.position >= position ? knownCorruption : outcome;
       this.#send(request, recording, { ...reported, end: knownCorruption?.end ?? outcome.end });
@@ -84,10 +84,10 @@ export class IntegrityChecker {
   }
 
   /**
-   * Verifies about `length` bytes, and records corruption.
+   * Verifies about `length` bytes, and stores any corruption that it finds.
    *
-   * @returns the corruption; else the position at which to continue, or -1 at the end. Undefined if the position is
-   * within an intact frame.
+   * @returns the corruption, if any. Otherwise the position at which to continue, or -1 at the end of the recording.
+   *   Undefined if `position` is in the middle of an intact frame.
    */
   verify(recording: RecordingDescriptor, position: number, length: number): Corruption | number | undefined {
     const from = Math.max(position, recording.startPosition);
@@ -97,7 +97,7 @@ export class IntegrityChecker {
       return range.position < end ? range.position : NULL_POSITION;
     }
     if (range.position === from && !range.isUnreadable) {
-      // The position may just not be a frame boundary. Read from the start of the term to find out.
+      // The data may be intact if the position is not a frame boundary. Read from the start of the term to find out.
       range = this.#read(recording, termStartOf(recording, from), from + 1);
     }
     return range.problem === undefined

@@ -71,7 +71,7 @@ export class Listings {
   /**
    * Sends the descriptors of up to `count` recording subscriptions.
    *
-   * @param pseudoIndex number of subscriptions to skip, whether they match or not.
+   * @param pseudoIndex number of subscriptions to skip, including those that do not match the filter.
    * @throws ArchiveError ACTIVE_LISTING.
    */
   listSubscriptions(

@@ -16,11 +16,13 @@ import type { ControlSession } from '../control/control-session.ts';
 import { requireRecording } from '../rules/recording-rules.ts';
 import type { Recordings } from './recordings.ts';
 
-/** The long-poll timeout. It also removes abandoned waits, because a client that gives up sends no notice. */
+/**
+ * The long-poll timeout. It also cleans up abandoned waits, because a client that gives up does not tell the archive.
+ */
 const LONG_POLL_NS = 1_000_000_000;
 /**
- * The maximum number of waits for one recording and kind of position. The limit also applies to members and local
- * clients. Further requests get an immediate response.
+ * The maximum number of waits per recording, counted separately for durable and recorded positions. It also applies to
+ * members and local clients. Further requests get an immediate response.
  */
 const MAX_WAIT_COUNT = 10_000;
 
@@ -48,7 +50,7 @@ export class PositionWaits {
     this.#quota = new WaitQuota(new PeerQuotas('POSITION_WAITS', dependencies.counters.limits.POSITION_WAITS));
   }
 
-  /** Reports the position, now or later. @throws ArchiveError UNKNOWN_RECORDING. */
+  /** Responds with the position, now or when the wait ends. @throws ArchiveError UNKNOWN_RECORDING. */
   add(request: ControlRequest, recordingId: number, position: number, isDurable: boolean): void {
     const target = { recordingId, isDurable };
     const report = positionReport(this.#dependencies, this.#recordings, target);

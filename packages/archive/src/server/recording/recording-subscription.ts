@@ -77,15 +77,12 @@ export class RecordingSubscription implements Session {
     return this.#recordings;
   }
 
-  /**
-   * Whether the subscription is stopped, or closes after its last recording (see `retire`). It is then hidden from
-   * clients.
-   */
+  /** Whether the subscription is stopped or draining (see `retire`). Clients can no longer see such a subscription. */
   get isStopped(): boolean {
     return this.#isStopped || this.#isRetired;
   }
 
-  /** A stopped subscription is done only when its recordings have stopped too, because they need its images. */
+  /** Whether the subscription and all its recordings have stopped. It stays open until then: they need its images. */
   get isDone(): boolean {
     return this.isStopped && this.#recordings.size === 0;
   }
@@ -99,7 +96,7 @@ export class RecordingSubscription implements Session {
     this.#isRetired = true;
   }
 
-  /** Stops its recordings, and starts no more. */
+  /** Stops the subscription's recordings, and starts no new ones. */
   stop(reason: string): void {
     this.#isStopped = true;
     for (const recording of this.#recordings) {
@@ -184,7 +181,7 @@ export class RecordingSubscription implements Session {
     return true;
   }
 
-  /** Creates or reactivates the catalog entry for an image. @returns undefined if it can't be extended yet. */
+  /** Creates or reactivates an image's catalog entry. @returns undefined if the recording can't be extended yet. */
   #activateEntry(image: Image): RecordingDescriptor | undefined {
     const { catalog, config, platform } = this.#dependencies;
     const { extendedRecordingId, strippedChannel, originalChannel, streamId } = this.info;

@@ -94,8 +94,8 @@ export class Recordings {
       );
     }
     const key = requested.key ?? recordingKey(streamId, uri);
-    // Reject a duplicate subscription only for the same owner, so that one owner cannot block another. Owners don't
-    // interfere, because each receives only its own publications.
+    // Reject a duplicate subscription only for the same owner, so that one owner cannot block another. The
+    // subscriptions of different owners don't interfere, because each receives only its owner's publications.
     if (this.subscriptions.some(({ info }) => info.key === key && info.owner === owner)) {
       throw new ArchiveError(
         'ACTIVE_SUBSCRIPTION',
@@ -127,7 +127,7 @@ export class Recordings {
     return subscription;
   }
 
-  /** @throws ArchiveError UNKNOWN_SUBSCRIPTION. */
+  /** Stops recording a channel and stream id. @throws ArchiveError UNKNOWN_SUBSCRIPTION. */
   stopChannel(request: ControlRequest, channel: string, streamId: number): Completion {
     const key = recordingKey(streamId, ChannelUri.parse(channel));
     const matching = this.subscriptions.filter(({ info }) => info.key === key && request.permissions.mayChange(info));
@@ -142,7 +142,7 @@ export class Recordings {
     return () => subscription.isDone;
   }
 
-  /** @throws ArchiveError UNKNOWN_SUBSCRIPTION. */
+  /** Stops the recording subscription with this id. @throws ArchiveError UNKNOWN_SUBSCRIPTION. */
   stopSubscription(request: ControlRequest, subscriptionId: number | bigint): Completion {
     const subscription = this.subscriptions.find(({ registrationId }) => registrationId === subscriptionId);
     if (subscription === undefined || !mayStop(request, subscription)) {
@@ -198,9 +198,9 @@ export class Recordings {
     if (mayStartSync) {
       durability.request(recording, position);
     }
-    // If the recorder has just stopped, repeat the last response instead of reporting a newer position. The catalog is
-    // notified of the stop only at the end of this duty cycle. Until then no file holds the newer durable position, so
-    // a power failure would lose it.
+    // If the recorder has just stopped, return the previous result instead of a newer position. The stop is written to
+    // the catalog only at the end of this duty cycle. Until then the newer durable position is in no file, so a power
+    // failure would lose it.
     return active?.isDone ? durability.lastResult(recording) : durability.poll(recording, position);
   }
 
@@ -308,8 +308,8 @@ function hasRecording(recordings: ReadonlySet<ActiveRecording>, recordingId: num
 }
 
 /**
- * Whether a client may stop a subscription. The request names only an id, so the authorisation service is asked again
- * here, with the subscription's stream and channel.
+ * Whether a client may stop a subscription. The stop request contains only the subscription id, so this function asks
+ * the authorisation service again, with the subscription's stream id and channel.
  */
 function mayStop({ permissions, session }: ControlRequest, { info }: RecordingSubscription): boolean {
   const { templateId } = ARCHIVE_SCHEMA.messages.StopRecordingSubscriptionRequest;

@@ -41,10 +41,7 @@ export interface ActiveReplayInfo {
   readonly signalsEndOfStream: boolean;
   /** The maximum size of one read. */
   readonly fileIoMaxLength: number;
-  /**
-   * Whether the recording is still starting. The replay waits in the meantime, because there is no position counter
-   * yet.
-   */
+  /** Whether the recording is still starting. The replay must wait, because the position counter doesn't exist yet. */
   readonly isRecordingStarting: () => boolean;
   /** Returns the limit for reading the recording. It is called when the replay starts. */
   readonly readLimit: () => StartReplayCommand['readLimit'];
@@ -77,7 +74,7 @@ export class ActiveReplay implements Session {
     return this.#replaySessionId;
   }
 
-  /** Everything before this position was sent, so the replay no longer needs it. */
+  /** The position up to which the replay has sent the recording. The replay no longer needs earlier data. */
   get position(): number {
     const { range } = this.info;
     const publication = this.#publication;
@@ -153,8 +150,8 @@ export class ActiveReplay implements Session {
         new ArchiveError('GENERIC', withFields`replay was stopped before it started: recordingId=${recordingId}`),
       );
     }
-    // Revoking signals end-of-stream, so just close the publication if the client wants no such signal. Revoke it
-    // anyway if unsent data remains, because that data would otherwise go to the next subscriber at the endpoint.
+    // Revoking a publication signals end-of-stream, so only close it if the client asked for no such signal. But do
+    // revoke it if unsent data remains, because that data would otherwise go to the next subscriber at the endpoint.
     if (this.#isComplete || !(this.info.signalsEndOfStream || this.#hasBacklog())) {
       this.#publication?.close();
     } else {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tokens for replays over response channels. Such a replay goes back to the publication that its request came from. The
- * client therefore sends the request on a separate publication, outside its control session. The token connects the
- * request with the session.
+ * Tokens for replays over response channels. The archive sends such a replay in response to the publication that
+ * carried the request. The client therefore sends the request on a separate publication, outside its control session.
+ * The token tells the archive which control session the request belongs to.
  */
 
 import type { PeerQuotas } from '@aeron/codecs/internal';
@@ -14,7 +14,7 @@ const NO_REPLAY_TOKEN = -1n;
 
 const WORD_BITS = 32n;
 
-/** Returns the request's replay token, or undefined unless the replay uses a response channel. */
+/** Returns the request's replay token if the replay uses a response channel, and undefined otherwise. */
 export function tokenOf(request: {
   readonly replayToken?: bigint;
   readonly replayChannel?: string;

@@ -28,7 +28,7 @@ import { ActiveReplay, type ActiveReplayInfo } from './active-replay.ts';
 
 export interface RequestedReplay {
   readonly recordingId: number | bigint;
-  /** See `replayRange`. */
+  /** The position at which the replay starts. See `replayRange` for special values. */
   readonly position: number;
   readonly length: number;
   readonly channel: string;
@@ -217,8 +217,9 @@ export class Replays {
         mtu: mtuLength,
         eos,
         sparse,
-        // An IPC replay gets no owner, so its memory counts against no peer's limits. That is safe, because the replay
-        // takes memory only if a local subscriber reads it, and the client can't choose its term length.
+        // An IPC replay gets no `owner` parameter, so its memory is not charged to any client's quota. That is safe,
+        // because the replay uses memory only if a local subscriber reads it, and the client can't choose its term
+        // length.
         owner: uri.isIpc ? undefined : owner,
         linger: uriParameter(uri, 'linger') ?? this.#dependencies.config.replayLingerTimeoutNs,
         responseCorrelationId: requested.responseCorrelationId,

@@ -71,7 +71,7 @@ export function* compareEnd(
       const advice = 'The source was restored or truncated. Replicate it into a new recording';
       throw new ArchiveError(
         'GENERIC',
-        withFields`${text}: the data of the two recordings differs: ${details}. ${advice}`,
+        withFields`${text}: the two recordings contain different data: ${details}. ${advice}`,
       );
     }
   } finally {
@@ -113,15 +113,15 @@ function* compareAndClose(
   } finally {
     replay.close();
   }
-  // Wait until the socket of this replay's subscription is closed. The replication may add a destination at the same
-  // endpoint, and a destination can't share the socket of a subscription.
+  // Wait until the socket of this replay's subscription is closed. The replication may next add a destination with the
+  // same endpoint, and the driver can't share one socket between a destination and a subscription.
   while (status?.isOurs === true) {
     yield 'CLOSE_SOCKET';
   }
   return isSame;
 }
 
-/** Returns the range and hash of the copy's last frames; undefined if none of them starts within the source's range. */
+/** Returns the range and hash of the copy's last frames; undefined if none starts at or after `sourceStart`. */
 function lastFrames(
   { store }: ConductorDependencies,
   copy: RecordingDescriptor,

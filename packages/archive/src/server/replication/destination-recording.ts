@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The recording that a replication writes. */
+/** Prepares the destination recording of a replication. */
 
 import { NULL_VALUE } from '@aeron/codecs/internal';
 import { joinMessages, withFields } from '@aeron/core/internal';
@@ -15,13 +15,13 @@ const MATCHING_FIELDS = ['initialTermId', 'termBufferLength', 'mtuLength', 'stre
 
 /**
  * Creates or finds the recording that a replication writes to. A new recording starts empty, with the properties of its
- * source. An existing recording that is empty also adopts them.
+ * source. An existing empty recording also takes over the source's properties.
  *
  * @param isForMember whether the recording belongs to a cluster member. An empty recording then keeps its own start
- * position, start time and original channel. A member's log begins at its snapshots, so the start position must not
- * move. The member also recognises its log by the start time and the original channel.
+ *   position, start time and original channel. A member's log begins at its snapshots, so the start position must not
+ *   move. The member also recognises its log by the start time and the original channel.
  * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, or GENERIC if the recording can't be continued from its
- * source.
+ *   source.
  */
 export function prepareDestination(
   dependencies: ConductorDependencies,
@@ -44,7 +44,7 @@ export function prepareDestination(
     const changes = isForMember ? { ...empty, ...recordingStart(destination) } : empty;
     checkContinuation({ ...destination, ...changes }, source);
     deleteEmptySegment(dependencies, destination);
-    // No sync is needed yet: the entry describes no data, and is synced before any copied data counts as durable.
+    // No sync is needed yet: the catalog entry is empty, and is synced before any copied data counts as durable.
     return catalog.updateWithoutSync(dstRecordingId, changes);
   }
   checkContinuation(destination, source);

@@ -12,14 +12,14 @@ export interface RequestedReplication {
   readonly dstRecordingId: number | bigint;
   /** The position at which to stop; -1 for the end of the source recording, which may still grow. */
   readonly stopPosition: number;
-  /** -1 lets the archive choose the tag. */
+  /** The tag of the channel on which this archive receives the replay; -1 lets the archive choose the tag. */
   readonly channelTagId: bigint;
   readonly subscriptionTagId: bigint;
   readonly srcControlChannel: string;
   readonly srcControlStreamId: number;
   /** The channel on which the source archive responds; empty to use this archive's setting. */
   readonly srcResponseChannel: string;
-  /** The destination at which the live stream can be joined; empty if it is not joined. */
+  /** The destination URI at which to join the live stream; empty for no live merge. */
   readonly liveDestination: string;
   /** The channel on which this archive receives the replay. */
   readonly replicationChannel: string;
@@ -30,7 +30,7 @@ export interface RequestedReplication {
   readonly encodedCredentials: Uint8Array;
 }
 
-/** Defaults for the options that the requests of older clients lack. */
+/** Default values for the options that older clients do not send. */
 export const NO_REPLICATION_OPTIONS = {
   stopPosition: NULL_VALUE,
   channelTagId: BigInt(NULL_VALUE),
@@ -45,7 +45,7 @@ export const NO_REPLICATION_OPTIONS = {
 export interface ReplicationPlan extends RequestedReplication {
   readonly replicationId: number;
   readonly dstRecordingId: number;
-  /** Whether replay and live stream are destinations of one subscription. */
+  /** Whether a multi-destination subscription is used, as tagged replication and live merge require. */
   readonly isMultiDestination: boolean;
 }
 
@@ -80,7 +80,7 @@ export function planReplication(requested: RequestedReplication, replicationId: 
   };
 }
 
-/** The replay's session id. A live merge uses the source's, since replay and live stream must form one image. */
+/** Returns the replay's session id. A live merge uses the source's id, so replay and live data form one image. */
 export function replaySessionIdOf(plan: ReplicationPlan, source: Pick<RecordingDescriptor, 'sessionId'>): number {
   const hasCustomId = plan.liveDestination === '' && plan.replicationSessionId !== NULL_VALUE;
   return hasCustomId ? plan.replicationSessionId : source.sessionId;
@@ -103,7 +103,7 @@ export function recordingChannel(plan: ReplicationPlan, sessionId: number): stri
   return uri.toString();
 }
 
-/** The destination of the subscription at which the replay arrives. */
+/** Returns the destination URI on which a multi-destination subscription receives the replay. */
 export function replayDestination({ replicationChannel }: ReplicationPlan): string {
   const endpoint = ChannelUri.parse(replicationChannel).get('endpoint') ?? '';
   return ChannelUri.createDestinationUri(replicationChannel, endpoint);

@@ -76,7 +76,7 @@ export class ReplicationSession implements Session {
     this.#task = this.#run();
   }
 
-  /** Whether nothing more will be copied. */
+  /** Whether the replication has stopped copying data. */
   get isEnding(): boolean {
     return this.#state === 'DONE';
   }
@@ -162,9 +162,9 @@ export class ReplicationSession implements Session {
     );
     const { recordingId, stopPosition } = destination;
     this.#dstRecordingId = recordingId;
-    // The source's data can have changed only if the source has recorded another publication since the copy was made.
-    // In that case, compare the end of the copy with the source. Cluster members skip this check, because they compare
-    // their logs by leadership terms.
+    // If the source's session id differs from the copy's, the source has recorded another publication since, and its
+    // data may have changed. In that case, compare the end of the copy with the source. Cluster members skip this
+    // check, because they compare their logs by leadership terms.
     if (destination.sessionId !== recording.sessionId && !this.#request.session.protectsRecordings) {
       yield* compareEnd(this.#dependencies, source, plan, { destination, recording });
     }
@@ -216,7 +216,7 @@ export class ReplicationSession implements Session {
     return yield* this.#copy(recording, subscription, stopPosition);
   }
 
-  /** Starts recording the replication channel. @returns undefined after a failure, which was sent to the client. */
+  /** Starts recording the replication channel. @returns undefined on failure, which the client is notified of. */
   *#record(streamId: number, sessionId: number): ReplicationTask<Subscription | undefined> {
     const recording = this.#recordings.start(this.#request, {
       channel: recordingChannel(this.#plan, sessionId),
@@ -255,7 +255,7 @@ export class ReplicationSession implements Session {
     return isSynced ? 'sync' : 'done';
   }
 
-  /** Waits until the recording is fed by the live stream, so that the replay is not needed any more. */
+  /** Performs a live merge: replays until the recording has caught up, and then switches to the live stream. */
   *#joinLive(
     session: ArchiveSession,
     { subscription, sessionId, position }: { subscription: Subscription; sessionId: number; position: number },
@@ -283,7 +283,7 @@ export class ReplicationSession implements Session {
     return 'merge';
   }
 
-  /** The position up to which the recording is written; -1 if it does not exist. */
+  /** The position up to which the destination recording is written; -1 if that recording does not exist. */
   get #position(): number {
     const recordingId = this.#dstRecordingId;
     const { catalog } = this.#dependencies;
@@ -338,7 +338,7 @@ class ReplicationRequest extends ControlRequest {
   #deferredStop: Signal | undefined;
   #hasEnded = false;
 
-  /** Always true, because the client's request got an immediate response with the replication id. */
+  /** Always true, because the archive responds to a replication request immediately, with the replication id. */
   override get hasResponded(): boolean {
     return true;
   }

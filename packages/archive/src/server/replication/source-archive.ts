@@ -60,11 +60,14 @@ export function* connectToSource(
     const text = withFields`Replication connection failed=${toError(error).message}`;
     throw new ArchiveError('REPLICATION_CONNECTION_FAILURE', text, { cause: error });
   } finally {
-    connecting?.close(); // no-op once it is connected
+    connecting?.close(); // no-op if the connection succeeded
   }
 }
 
-/** Fetches the source's descriptor. @throws ArchiveError UNKNOWN_RECORDING, or GENERIC if the plan doesn't fit it. */
+/**
+ * Fetches the descriptor of the source recording.
+ * @throws ArchiveError UNKNOWN_RECORDING, or GENERIC if `fileIoMaxLength` is less than the recording's MTU.
+ */
 export function* describeSource(source: ArchiveSession, plan: ReplicationPlan): ReplicationTask<RecordingDescriptor> {
   const { srcRecordingId, fileIoMaxLength } = plan;
   const request = source.request('ListRecordingRequest', { recordingId: srcRecordingId });
@@ -133,7 +136,7 @@ export function* replayFromSource(
   }
 }
 
-/** Like `until`. @throws AeronError TIMEOUT with the message `problem` after the message timeout. */
+/** Like `until`, but gives up after `messageTimeoutNs`. @throws AeronError TIMEOUT with the text `problem`. */
 function untilTimeout<Result>(
   { config }: ArchiveSession,
   state: ReplicationState,

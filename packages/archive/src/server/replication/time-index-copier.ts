@@ -17,7 +17,7 @@ const INTERVAL_NS = 1e9;
 interface ReplicaState {
   readonly srcRecordingId: number;
   readonly dstRecordingId: number;
-  /** The position up to which the copy is written. */
+  /** Returns the position up to which the destination recording is written. */
   readonly position: () => number;
 }
 
@@ -61,7 +61,7 @@ export class TimeIndexCopier {
   }
 
   /**
-   * Advances the copying of the time index. A failure ends only this copying and not the replication, because the data
+   * Copies new index entries from the source. An error stops the index copy but not the replication, because the data
    * matters more than its time index.
    *
    * @returns whether the local index is up to date as of the last request.

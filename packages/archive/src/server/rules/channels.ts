@@ -12,7 +12,7 @@ import {
 import { withFields } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 
-/** Parameters that locate a stream. All others belong to one publication or subscription and are left out. */
+/** The parameters that a stripped channel keeps. The others apply only to one publication or subscription. */
 const KEPT_PARAMETERS = [
   'endpoint',
   'networkInterface',
@@ -64,9 +64,9 @@ export function strippedChannel(uri: ChannelUri, overrides: Parameters = {}): st
 }
 
 /**
- * The parameters for a publication that the archive adds for a client. A remote client becomes the publication's owner,
- * so that the client's limits apply. The `sparse` parameter of a remote client is ignored, so that the request can't
- * reserve memory.
+ * Returns channel parameters for a publication that the archive adds on behalf of a client. A remote client becomes the
+ * publication's owner, so that the client's quotas apply. The `sparse` parameter of a remote client is ignored, so that
+ * the client can't make the driver preallocate memory.
  */
 export function requesterParameters(uri: ChannelUri, identity: Identity): Pick<Parameters, 'owner' | 'sparse'> {
   return identity.startsWith('local:') ? { sparse: uriParameter(uri, 'sparse') } : { owner: identity };
@@ -78,7 +78,7 @@ export function checkDescriptorFits(stripped: string, original: string): void {
   if (length > MAX_CHANNELS_LENGTH) {
     throw new ArchiveError(
       'GENERIC',
-      withFields`channel is too long to be listed: length=${length} max=${MAX_CHANNELS_LENGTH}`,
+      withFields`channel is too long for a recording descriptor: length=${length} max=${MAX_CHANNELS_LENGTH}`,
     );
   }
 }

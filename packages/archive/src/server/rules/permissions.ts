@@ -32,7 +32,8 @@ const SHARING_PARAMETERS = ['tags', 'response-correlation-id'];
 
 export class Permissions {
   /**
-   * The owner name for the client's recordings. Undefined if unrestricted: members, local clients, or no security keys.
+   * The owner name of the client's recordings. Undefined for an unrestricted client: a cluster member, a local client,
+   * or any client if the driver uses no security keys.
    */
   readonly name: string | undefined;
   readonly #identity: Identity;
@@ -75,14 +76,15 @@ export class Permissions {
     (this.mayRecord && resource.owner === this.name) ||
     this.#grants.some((grant) => grant.mayChange && covers(grant, resource));
 
-  /** Whether the client may stop a replay that `starter` started. Anonymous clients are identified by address. */
+  /** Whether this client may stop a replay that the client `starter` started. Anonymous clients match by address. */
   mayStopFor(starter: Identity | undefined): boolean {
     return this.isUnlimited || starter === this.#identity;
   }
 
   /**
-   * Limits a channel that the archive opens for the client to what the client could reach itself. The caller adds the
-   * parameter `owner`, which makes the driver exchange data only with the client's security key.
+   * Restricts a channel that the archive opens on behalf of the client, so that the client gains no access that it
+   * would not have directly. The caller adds the parameter `owner`, which makes the driver exchange data only with the
+   * client's security key.
    *
    * @throws ArchiveError UNAUTHORISED_ACTION.
    */
@@ -109,7 +111,7 @@ export class Permissions {
           : 'this client cannot ask the archive to use an unencrypted channel',
       );
     }
-    // Match the client's security level. A replica's subscriptions use `members`, and would reject `clients`.
+    // Use the client's `security` value. A replica subscribes with `members`, and would reject `clients`.
     uri.put('security', isKeyless ? 'off' : this.#isReplica ? 'members' : 'clients');
   }
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds the range of a replay request, and checks that the recording has it. Pure function. */
+/**
+ * Computes the position range of a replay request, and checks that the recording contains that range. Pure function.
+ */
 
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
 import { withFields } from '@aeron/core/internal';
@@ -15,7 +17,7 @@ export interface ReplayRequestRange {
   readonly position: number;
   /** A length in bytes, REPLAY_ALL_AND_FOLLOW or REPLAY_ALL_AND_STOP. */
   readonly length: number;
-  /** The maximum size of one read. If it is 0 or less, the archive's own setting applies. */
+  /** The maximum size of one file read. If it is 0 or less, the archive's own setting applies. */
   readonly fileIoMaxLength?: number;
 }
 
@@ -26,8 +28,8 @@ export interface ReplayRange {
 }
 
 /**
- * @param limitPosition the current limit for reading a live recording; undefined for one that has stopped.
- * @throws ArchiveError for a range that the recording does not have.
+ * @param limitPosition the position up to which a live recording may be read now, or undefined for a stopped recording.
+ * @throws ArchiveError if the recording does not contain the requested range.
  */
 export function replayRange(
   recording: Pick<RecordingDescriptor, 'recordingId' | 'startPosition' | 'stopPosition' | 'mtuLength'>,

@@ -16,7 +16,7 @@ const MATCHING_FIELDS = {
   mtuLength: 'MtuLength',
 } as const;
 
-/** @throws ArchiveError ACTIVE_RECORDING, naming `action`, unless the recording has stopped. */
+/** @throws ArchiveError ACTIVE_RECORDING if the recording is still active. The message includes `action`. */
 export function checkStopped({ recordingId, stopPosition }: RecordingDescriptor, action: 'truncate' | 'purge'): void {
   if (stopPosition === NULL_POSITION) {
     throw new ArchiveError(
