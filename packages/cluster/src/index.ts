@@ -3,7 +3,7 @@
  * Aeron Cluster for Node. A deterministic service runs on several members, and Raft keeps them consistent. The client
  * in the style of Java Aeron is in `./low-level`.
  *
- * An application that is only a client loads less if it imports `./client`.
+ * A client-only application should import `./client`, which loads less code.
  *
  * @packageDocumentation
  */

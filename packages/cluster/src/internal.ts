@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a service or a client in another package of this project needs. Not a stable API. */
+/** Exports for the services and clients in other packages of this project. Not a stable API. */
 
 export { updateCrc32 } from '@aeron/archive/internal';
 export { formatClusterMembers, formatIngressEndpoints, memberFromAddress } from './config/cluster-members.ts';

@@ -76,20 +76,17 @@ export type AeronClusterState = 'CONNECTED' | 'AWAIT_NEW_LEADER' | 'AWAIT_NEW_LE
 const SEND_ATTEMPTS = 3;
 /** The interval at which a session without a leader sends a keep-alive to all members. */
 export const BROADCAST_INTERVAL_NS = 250e6;
-/**
- * If the session that broadcasts keep-alives for an Aeron client is not polled for this long, another session takes
- * over.
- */
+/** Only one session per Aeron client broadcasts keep-alives. If it is not polled for this long, another takes over. */
 const BROADCASTER_TIMEOUT_NS = 2e9;
 const DEFAULT_LEADER_HEARTBEAT_TIMEOUT_NS = 10e9;
 
 /**
- * A close notice that overtook the session's last messages on another stream. The notice is deferred until those
- * messages are read.
+ * A CLOSED session event (close notice) that arrived on another stream before the session's last messages. It is
+ * deferred until those messages are read.
  */
 interface EarlyClose {
   readonly event: ClusterSessionEvent;
-  /** The read position of the egress image. `readNs` is when it last advanced. */
+  /** The read position of the egress image. `readNs` is the time at which the position last advanced. */
   position: number;
   readNs: number;
 }
@@ -116,13 +113,13 @@ function sharedStateOf(aeron: Aeron, { channels, settings }: ClusterClientConfig
 }
 
 /**
- * A session with a cluster for your own duty cycle. Poll it and send keep-alives, or use `ClusterClient`, which does
- * both.
+ * A session with a cluster, for an application that runs its own polling loop. You must poll the session and send
+ * keep-alives. `ClusterClient` does both for you.
  *
  * @source aeron-cluster/AeronCluster
  */
 export class AeronCluster {
-  /** The bytes that the client puts in front of each message. */
+  /** The length in bytes of the header that the client prepends to each message. */
   static readonly SESSION_HEADER_LENGTH = SESSION_HEADER_LENGTH;
 
   readonly aeron: Aeron;
@@ -140,7 +137,7 @@ export class AeronCluster {
   #egressImage: Image;
   #earlyClose: EarlyClose | undefined;
   #ingress: MemberIngress;
-  /** The publications to all members, while the client has no leader. */
+  /** The publications to all members. They exist only while the session has no leader. */
   #members: IngressMembers | undefined;
   #broadcastAtNs = 0;
   #leaderMemberId: number;
@@ -237,7 +234,7 @@ export class AeronCluster {
     return this.#header.leadershipTermId;
   }
 
-  /** The last known leader. */
+  /** The member id of the last known leader. */
   get leaderMemberId(): number {
     return this.#leaderMemberId;
   }
@@ -250,7 +247,7 @@ export class AeronCluster {
     return this.isClosed ? undefined : this.#ingress.poll();
   }
 
-  /** Receives what the cluster sends. `pollEgress` reads it. */
+  /** The subscription to the messages from the cluster. `pollEgress` polls it. */
   get egressSubscription(): Subscription {
     return this.#egress.subscription;
   }
@@ -260,7 +257,8 @@ export class AeronCluster {
    * response from the service confirms that.
    *
    * @returns the same results as `Publication.offer`. The result is also NOT_CONNECTED while the session waits for a
-   * new leader, or for its last messages after a close notice. It is CLOSED after the session has closed.
+   *   new leader, or while it reads its last messages after the cluster has closed it. The result is CLOSED once
+   *   `isClosed` is true.
    */
   offer(message: MessageBytes | MessageParts): number;
   /** Offers `length` bytes of `message`, from `offset` on. */
@@ -275,8 +273,8 @@ export class AeronCluster {
 
   /**
    * Like `offer`, for a read-only message. The leader passes the message to `onQuery` of the service, and does not
-   * append it to the log. A cluster that can't do that, such as a Java cluster, treats it as an ordinary message. The
-   * query is linearizable either way.
+   * append it to the log. A cluster without query support, such as a Java cluster, treats the query as an ordinary
+   * message. The query is linearizable either way.
    */
   offerQuery(message: MessageBytes | MessageParts): number;
   /** Offers `length` bytes of `message` as a query, from `offset` on. */
@@ -310,9 +308,9 @@ export class AeronCluster {
   }
 
   /**
-   * Tells the cluster that this client is alive. Call it more often than the session timeout of the cluster.
+   * Sends a keep-alive to the cluster. Call it at intervals shorter than the cluster's session timeout.
    *
-   * @returns whether it was sent.
+   * @returns whether the keep-alive was sent.
    */
   sendKeepAlive(): boolean {
     const { leadershipTermId, clusterSessionId } = this;
@@ -356,12 +354,12 @@ export class AeronCluster {
     return this.#offer((publication) => publication.offer(writer.buffer, 0, length)) > 0;
   }
 
-  /** @internal Makes this the session of a gateway. */
+  /** @internal Registers the listener through which a gateway receives the egress of the sessions that it relays. */
   listenAsGateway(listener: RelayListener): void {
     this.#egress.relayListener = listener;
   }
 
-  /** @internal Opens or closes the session of a gateway's connection. @returns whether the request was sent. */
+  /** @internal Asks the cluster to open or close a session for a gateway connection. @returns whether it was sent. */
   sendRelayRequest(connectionId: number, caller: string, isOpen: boolean): boolean {
     const { leadershipTermId, clusterSessionId } = this;
     const fields = { leadershipTermId, clusterSessionId, connectionId, isOpen, caller: Buffer.from(caller) };
@@ -377,11 +375,12 @@ export class AeronCluster {
   }
 
   /**
-   * Passes messages from the cluster to the listener, and follows the leader. The listener's results are ignored.
+   * Passes messages from the cluster to the listener, and handles leader changes. The listener's return values are
+   * ignored.
    *
    * @returns the work count.
    * @throws what the listener throws. If you supplied the Aeron client, its subscriber error handler decides what
-   * happens.
+   *   happens.
    */
   pollEgress(): number {
     return this.#poll(false);
@@ -423,8 +422,8 @@ export class AeronCluster {
         this.#deadlineNs = this.config.platform.clock.nanoTime() + this.config.settings.messageTimeoutNs;
       }
     } else if (from === 'AWAIT_NEW_LEADER') {
-      // Extend the deadline whenever the new leader contacts another session of this Aeron client, because the leader
-      // contacts clients sequentially. Giving up early and reconnecting would make the leader open the streams twice.
+      // A new leader contacts its clients one at a time, so extend the deadline whenever it contacts another session of
+      // this Aeron client. If this session timed out and reconnected, the leader would open its streams twice.
       this.#deadlineNs = Math.max(this.#deadlineNs, this.#sharedState.contactedNs + this.#newLeaderTimeoutNs);
       this.#broadcastKeepAlive();
     }
@@ -476,8 +475,8 @@ export class AeronCluster {
 
   #offer(offer: (publication: Publication) => number): number {
     const publication = this.ingressPublication;
-    // Nothing is sent after a close notice. The leader would drop the message, and open yet another stream to resend
-    // the notice.
+    // Send nothing once the cluster has closed the session. The leader would drop the message, and would open another
+    // stream to resend the CLOSED event.
     if (publication === undefined || this.state === 'AWAIT_NEW_LEADER' || this.#earlyClose !== undefined) {
       return this.isClosed ? CLOSED : NOT_CONNECTED;
     }
@@ -531,7 +530,7 @@ export class AeronCluster {
   }
 
   /**
-   * Follows a new leader. Call it only if you read `egressSubscription` yourself.
+   * Switches the session to a new leader. Call it only if you read `egressSubscription` yourself.
    *
    * @param image the image on which this session's NewLeaderEvent arrived.
    */
@@ -579,7 +578,7 @@ export class AeronCluster {
   /**
    * Sends a keep-alive to all members while the session has no leader. The leader may be alive, and only partitioned
    * from its clients. Such a leader transfers leadership when it detects that clients reach its followers. The
-   * keep-alive carries no term, so it has no other effect.
+   * keep-alive carries no leadership term id, so it has no other effect.
    */
   #broadcastKeepAlive(): void {
     const nowNs = this.config.platform.clock.nanoTime();
@@ -639,7 +638,7 @@ export class AeronCluster {
 /** The buffer for fixed-length messages, which are written and sent in one call. */
 const buffer = AtomicBuffer.allocate(128);
 const writer = new MessageWriter();
-/** The header of a query, or of a relayed message. */
+/** The reusable header for queries and for the messages that a gateway relays. */
 const scratchHeader = newSessionHeader();
 const NO_PAYLOAD = new Uint8Array(0);
 

@@ -45,7 +45,7 @@ const FRAGMENT_LIMIT = 10;
  * silently.
  */
 const RESPONSE_TIMEOUT_NS = 3e9;
-/** The retry delay after a redirect from a member of another incarnation, which prevents a tight retry loop. */
+/** Delay before retrying after a redirect from another cluster incarnation. It prevents a tight retry loop. */
 const FOREIGN_RETRY_DELAY_NS = 250e6;
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
@@ -59,7 +59,7 @@ export interface OpenedSession {
   readonly leadershipTermId: number;
   readonly leaderMemberId: number;
   readonly subscription: Subscription;
-  /** Egress from the leader. */
+  /** The image of the egress stream from the leader. */
   readonly image: Image;
   /** @internal */
   readonly ingress: MemberIngress;
@@ -100,7 +100,7 @@ export class AsyncConnect {
   readonly #task: Task<OpenedSession, ConnectStep>;
   #step: ConnectStep = 'ADD_EGRESS_SUBSCRIPTION';
   #deadlineNs = 0;
-  /** The steps reached so far. Each restarts the timeout only once, so that a connect attempt can't last forever. */
+  /** The steps reached so far. A step restarts the timeout only the first time, so an attempt can't last forever. */
   readonly #milestones = new Set<string>();
   /** The time at which the client stops waiting for the current member's response. */
   #overdueNs = Number.POSITIVE_INFINITY;
@@ -140,7 +140,7 @@ export class AsyncConnect {
     return this.#step;
   }
 
-  /** @internal The next poll deadline. New connections and responses trigger a poll earlier. */
+  /** @internal The latest time for the next poll. A new connection or a response triggers an earlier poll. */
   get nextPollNs(): number {
     if (!this.#step.startsWith('AWAIT_')) {
       return RETRY_SOON;
@@ -203,14 +203,14 @@ export class AsyncConnect {
         ? yield* this.#respondToChallenge(response.member, response.challenge, responses)
         : yield* this.#requestSession(responseChannelOf(egress), responses);
       if (response === undefined || response.challenge !== undefined || response.event.code === 'CLOSED') {
-        continue; // CLOSED comes from a member that takes part in an election, or whose first response was lost
+        continue; // retry: a member responds with CLOSED during an election, or if its first response was lost
       }
       const { event, image, leaderHeartbeatTimeoutNs, member } = response;
       const metadata = this.#clusterMetadata;
       if (event.code === 'REDIRECT') {
         const mayFollow = metadata.onRedirect(member.ingress.endpoint, event.detail);
-        // Retry if the request was redirected only because the request named another incarnation. Standbys send such
-        // redirects too, so this redirect does not prove that its sender is a voter (see `isFromVoter`).
+        // Retry if the only reason for the redirect is that the request carried the id of another incarnation. Standbys
+        // also send such redirects, so they must not reach the `isFromVoter` check below.
         if (!mayFollow || (reportedIncarnation && metadata.isForeign(event.detail))) {
           yield* this.#pause(mayFollow ? 0 : FOREIGN_RETRY_DELAY_NS);
           continue;
@@ -220,8 +220,8 @@ export class AsyncConnect {
         // redirect.
         metadata.onMemberContact(member.ingress.endpoint);
       }
-      // Only a voter sends a redirect or opens an ordinary session. A Java leader opens an ordinary session even if the
-      // client requested a read-only standby session, because Java Aeron does not support those.
+      // Only a voter sends a redirect or opens a read-write session. Java Aeron does not support read-only standby
+      // sessions, so a Java leader opens a read-write session even if the client requested a read-only one.
       const isFromVoter = event.code === 'REDIRECT' || (event.code === 'OK' && !isReaderId(event.clusterSessionId));
       if (isFromVoter && this.#config.settings.readFromStandby) {
         const text = 'the member is not a standby, or its service has no onStandbyQuery';
@@ -261,13 +261,16 @@ export class AsyncConnect {
     return yield* until('ADD_EGRESS_SUBSCRIPTION', () => pending.poll(clock.nanoTime()));
   }
 
-  /** Sends a request to the next member. @returns any member's response; undefined on disconnect or timeout. */
+  /**
+   * Sends a connect request to the next member. @returns the first response, which may come from a member that was
+   * tried earlier; undefined on disconnect or timeout.
+   */
   *#requestSession(responseChannel: string, responses: ResponseReader): Task<Response | undefined, ConnectStep> {
     const member = yield* until('AWAIT_INGRESS_CONNECTED', () => responses.poll() ?? this.#members.next());
     if ('member' in member) {
       return member;
     }
-    // A retried request keeps its correlation id, so that the member recognises a request that it is still working on.
+    // A retry reuses the correlation id, so that a member that is still handling the request detects the duplicate.
     const correlationId = responses.pendingIdOf(member) ?? newSessionSecret(this.#config.platform.host, this.mayBlock);
     const incarnationId = this.#clusterMetadata.requiredIncarnationId;
     const request = { correlationId, responseChannel, replaced: this.#replacedSession, incarnationId };
@@ -367,7 +370,7 @@ class ResponseReader {
     });
     this.#assembler = new ControlledFragmentAssembler((buffer, offset, length, header) => {
       if (this.#response !== undefined) {
-        // BREAK ended the poll of only one image, so the other images must be stopped here.
+        // A response was already found. BREAK stopped the poll of only its image, so ABORT stops the other images.
         return ControlledAction.ABORT;
       }
       if (CLUSTER_SCHEMA.header.schemaId(buffer, offset) === CLUSTER_SCHEMA.id) {
@@ -406,7 +409,7 @@ class ResponseReader {
   }
 }
 
-// The steps of connecting to a cluster. Each message says what is wrong if the step takes too long, and what to check.
+// The steps of connecting to a cluster. The text of each step explains a timeout in that step, and what to check.
 
 /** The steps of connecting, with the advice for a timeout in each. @source aeron-cluster/AeronCluster.AsyncConnect */
 export const CONNECT_STEPS = /* @__PURE__ */ widenStrings({
@@ -420,5 +423,5 @@ export const CONNECT_STEPS = /* @__PURE__ */ widenStrings({
   AWAIT_CHALLENGE_RESPONSE: "the cluster's authenticator did not respond to the challenge response",
 } as const);
 
-/** Name of a step. */
+/** The name of a step of connecting to a cluster. */
 export type ConnectStep = keyof typeof CONNECT_STEPS;

@@ -10,9 +10,9 @@ import type { OutageListener } from './connection-status.ts';
 
 export class ClientHooks {
   /**
-   * Like `ClusterClient.request`, but without defaults, and it does not yield to the event loop. If the limits have an
-   * `itemLength`, the message is an item that shares an envelope with other requests (see `useEnvelope`). The promise
-   * then resolves with the response that the envelope unpacks for this item.
+   * Like `ClusterClient.request`, but it applies no default options and does not yield to the event loop. If
+   * `limits.itemLength` is set, the request is batched with others into one message (see `useEnvelope`). The promise
+   * then resolves with this request's part of the batched response.
    */
   readonly addRequest: ClientPoller['addRequest'];
   readonly #poller: ClientPoller;

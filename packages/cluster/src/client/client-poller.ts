@@ -47,7 +47,9 @@ import { MessageQueues } from './message-queue.ts';
 /** The part of `ClusterClient` through which its poller emits events. */
 type ClientEvents = Pick<EventEmitter<ClusterClientEvents>, 'emit' | 'listenerCount'>;
 
-/** Supplies connect permits: `permit` for the first attempt, and `acquirePermit` for each later attempt. */
+/**
+ * Supplies the permits that limit concurrent connects: `permit` for the first attempt, `acquirePermit` for the rest.
+ */
 export type ConnectPermitSource = { readonly permit: ConnectPermit } & Pick<ClusterLinkListener, 'acquirePermit'>;
 
 export class ClientPoller {
@@ -63,12 +65,12 @@ export class ClientPoller {
     this.#runner.wake();
     return this.link.aeron.waitSchedule.yielder.settleFairly(result);
   });
-  /** Whether a request has already scheduled the next poll. */
+  /** Whether a new request has already woken the runner for the next poll. */
   #isPollDue = false;
   #hadSession = false;
   /** The number of calls of `offerAsync` that have not settled. */
   #offerCount = 0;
-  /** Whether a message was sent that expects no response. Then `close` waits for its delivery. */
+  /** Whether a message that expects no response was sent. If so, `close` waits for its delivery. */
   #hasOffered = false;
   #isClosed = false;
 
@@ -134,7 +136,8 @@ export class ClientPoller {
         streamId: config.settings.ingressStreamId,
       },
       config.platform,
-      new WakeSource(aeron.waitSchedule), // nothing signals this source, because each poll retries the offers
+      // this wake source is never signalled, because each poll retries the queued offers anyway
+      new WakeSource(aeron.waitSchedule),
     );
     this.#runner = new SessionRunner(this, config);
   }
@@ -148,7 +151,7 @@ export class ClientPoller {
     return session && sessionInfo(session);
   }
 
-  /** Schedules a poll soon. Call it when the application starts to wait for something new. */
+  /** Schedules a poll. Call it when the application starts a new wait, such as for a response or a message. */
   wake(): void {
     this.#runner.wake();
   }
@@ -251,7 +254,7 @@ export class ClientPoller {
     await this.link.closeOwnAeron();
   }
 
-  // The members from here to `subscription` implement `PollableSession`, for `SessionRunner`.
+  // The methods and getters from here to `subscription` implement `PollableSession`, for `SessionRunner`.
 
   poll(): number {
     this.#isPollDue = false;
@@ -349,7 +352,7 @@ export class ClientPoller {
 
   /**
    * Whether a `messages()` loop has so many unread messages that the client must stop reading. The limit is higher
-   * while a request is pending, because the loop may be awaiting that response.
+   * while a request is pending, because the loop body may be awaiting its response.
    */
   #isThrottled(): boolean {
     return this.#queues.isFull(this.requests.size > 0 || this.adminRequests.size > 0);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Checks and completes the channels between a client and a cluster. */
+/** Validates the channels between a client and a cluster, and fills in their defaults. */
 import { ChannelUri, connectionAdvice, IPC_MEDIA, secondAddressAdvice } from '@aeron/codecs/internal';
 import {
   ConfigurationError,
@@ -13,7 +13,7 @@ import type { ClusterClientSettings } from './cluster-client-settings.ts';
 import { type IngressEndpoints, parseEndpoints } from './ingress-endpoints.ts';
 
 const FREE_LOCAL_PORT = 'aeron:udp?endpoint=localhost:0';
-/** Java Aeron's default. */
+/** The default egress stream id of Java Aeron. */
 const EGRESS_STREAM_ID = 102;
 
 /** The channels between client and cluster. */
@@ -22,7 +22,7 @@ export interface ClusterChannels {
   readonly egress: string;
   /** The configured stream id, or else the id that was chosen for this client. */
   readonly egressStreamId: number;
-  /** The ingress endpoints of the members. It is undefined if the `ingress` channel alone reaches the cluster. */
+  /** The ingress endpoints of the members. Undefined if the client connects with only the `ingress` channel. */
   readonly endpoints: IngressEndpoints | undefined;
   /** Each member's reply endpoint, by its ingress endpoint. Empty if `replyEndpoints` is not configured. */
   readonly replyEndpoints: ReadonlyMap<string, string>;
@@ -54,11 +54,11 @@ export function clusterChannels(settings: ClusterClientSettings, { host }: Platf
       withFields`replyEndpoints requires a UDP egress channel with port 0: egressChannel=${egress}`,
     );
   }
-  // With reply endpoints, the client's address may not be unique: the client listens on all interfaces, and may receive
-  // what a member sends to the same private address in another network.
+  // With reply endpoints, the client's address may not be unique. The client listens on all interfaces, so it may
+  // receive messages that are meant for a client with the same private address in another network.
   const hasOwnAddress = hasOwnPort && replyEndpoints.size === 0;
   // On a shared stream, a client that stops reading would block the responses to all others. So a client that may share
-  // its address picks a random stream id. The id is high, because applications use low ids.
+  // its address picks a random stream id. The id is at least 2^30, to avoid the low ids that applications use.
   const { egressStreamId = hasOwnAddress ? EGRESS_STREAM_ID : 2 ** 30 + (host.randomInt32() >>> 2) } = settings;
   return { ingress: ingressChannel, egress, egressStreamId, endpoints, replyEndpoints };
 }
@@ -95,8 +95,9 @@ function egressChannel(configured: string | undefined, ingress: ChannelUri, targ
 }
 
 /**
- * Returns advice for the connect timeout message. One possible cause is a loopback egress address while the members are
- * remote. That combination is not rejected at startup, because a member's host name may resolve to this machine.
+ * Returns advice for the connect timeout message. One possible cause of the timeout is that the egress address is a
+ * loopback address, but the members are remote. That combination is not rejected at startup, because a member's host
+ * name may resolve to this machine.
  */
 export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: ClusterChannels): MessageText {
   if (ChannelUri.parse(ingress).isIpc) {
@@ -118,7 +119,10 @@ export function channelAdvice({ ingress, egress, endpoints, replyEndpoints }: Cl
     : '; egressChannel is a loopback address, which members on other machines cannot reach';
 }
 
-/** Returns the egress channel to send to the members, without the client's own socket buffer and window lengths. */
+/**
+ * Returns the egress channel to send to the members. It omits `so-rcvbuf` and `rcv-wnd`, which apply only to the
+ * client.
+ */
 export function responseChannelOf(egress: string): string {
   const uri = ChannelUri.parse(egress);
   uri.remove('so-rcvbuf');

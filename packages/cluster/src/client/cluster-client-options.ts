@@ -22,13 +22,13 @@ export type ClusterConnectOptions = ClusterClientOptions & {
   /** Aborts the wait for the first session. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * How long to keep trying while the cluster starts, elects a leader or is slow. After that, the first step that takes
-   * longer than the message timeout fails the call. Default 0.
+   * How long to keep trying while the cluster starts, elects a leader or is slow. After this time, the call fails as
+   * soon as one connection step exceeds the message timeout. Default 0.
    */
   readonly connectTimeoutMs?: Duration | undefined;
   /**
-   * Reads the correlation id from a response, for requests that are matched by key. It returns undefined for any other
-   * message.
+   * Returns the correlation id of a response, or undefined if the message is not a response. It is required for
+   * requests that pass a key as `match`.
    */
   readonly correlationIdOf?: ((message: ClusterMessage) => RequestKey | undefined) | undefined;
 };
@@ -47,7 +47,7 @@ export function resolveClusterClientOptions(options: ClusterClientOptions): Clus
   return resolveClusterConnect(options, {});
 }
 
-/** Like `resolveClusterClientOptions`. @param ownKinds validators for the extra options that `connect` accepts. */
+/** Like `resolveClusterClientOptions`. @param ownKinds validators for the options that only `connect` accepts. */
 export function resolveClusterConnect(
   options: ClusterClientOptions,
   ownKinds: Readonly<Record<string, ArgumentKind>>,
@@ -60,9 +60,9 @@ export function resolveClusterConnect(
 }
 
 /**
- * Raises the egress receiver window to match a node's ingress window. With the smaller default, a busy client would
- * send faster than it receives, until the leader closed its session. A channel with a fixed port is unchanged, because
- * other subscriptions may share its socket.
+ * Raises the egress receiver window to match a node's ingress window. With the smaller default window, a busy client
+ * would send requests faster than it can receive responses, and the leader would eventually close its session. A
+ * channel with a fixed port is unchanged, because other subscriptions may share its socket.
  */
 export async function withEgressWindow(
   config: ClusterClientConfig,

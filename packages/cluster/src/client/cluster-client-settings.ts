@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Settings rows of a cluster client.
+ * The settings table of a cluster client.
  *
  * @source aeron-cluster/AeronCluster.Context
  */
@@ -18,7 +18,7 @@ import {
 } from '@aeron/core/internal';
 import { endpointsProblem } from './ingress-endpoints.ts';
 
-/** The settings of a cluster client, one row each. */
+/** The definitions of the settings of a cluster client. */
 export const clusterClientSettings = settingsTable(
   {
     aeronDirectoryName: clientSettings.rows.aeronDirectoryName,
@@ -26,7 +26,7 @@ export const clusterClientSettings = settingsTable(
       property: 'aeron.cluster.ingress.endpoints',
       isBasic: true,
       check: endpointsProblem,
-      doc: "The members' ingress endpoints: `0=host:port,1=host:port,2=host:port`. Unset: the client connects with `ingressChannel` alone.",
+      doc: "The members' ingress endpoints: `0=host:port,1=host:port,2=host:port`. Unset: the client connects to the address in `ingressChannel`.",
     }),
     ingressChannel: text({
       property: 'aeron.cluster.ingress.channel',
@@ -48,7 +48,7 @@ export const clusterClientSettings = settingsTable(
       property: 'aeron.cluster.reply.endpoints',
       check: endpointsProblem,
       doc:
-        "The members' reply endpoints, with the same ids as `ingressEndpoints`. The client first sends a datagram to each of them, so that responses pass NAT and firewalls. " +
+        "The members' reply endpoints, with the same ids as `ingressEndpoints`. The client first sends a datagram to each reply endpoint, so that NAT and firewalls let the responses through. " +
         'A member without a reply endpoint sends to `egressChannel`. `connect` derives the reply endpoints from `members`, unless `egressChannel` is set.',
     }),
     egressStreamId: integer({

@@ -2,7 +2,8 @@
 /**
  * A client of a cluster for applications that run in the event loop. It follows the leader and keeps its session alive
  * automatically. If the session is lost, for example because the whole cluster was restarted or the network was
- * partitioned, the client opens another one. Events report which of these happened.
+ * partitioned, the client opens another one. The client emits an event for each leader change, session loss and
+ * reconnect.
  *
  * This file has the public API. `client-poller.ts` does the work, and `client-hooks.ts` has what higher layers need.
  */
@@ -70,13 +71,13 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Opens a session with the leader of a cluster. The clients of one thread connect up to 16 at a time, and the others
-   * wait.
+   * Opens a session with the leader of a cluster. At most 16 clients per thread connect at the same time. Further
+   * clients wait for their turn.
    *
-   *     await using client = await ClusterClient.connect({ ingressEndpoints: '0=a:9002,1=b:9102,2=c:9202' });
+   * await using client = await ClusterClient.connect({ ingressEndpoints: '0=a:9002,1=b:9102,2=c:9202' });
    *
    * @throws AeronError TIMEOUT that names the step that failed, CLUSTER if the cluster rejects the request,
-   * AUTHENTICATION_REJECTED; ConfigurationError; whatever connecting to the media driver throws; the signal's reason.
+   *   AUTHENTICATION_REJECTED; ConfigurationError; whatever connecting to the media driver throws; the signal's reason.
    */
   static async connect(options: ClusterConnectOptions = {}): Promise<ClusterClient> {
     const config = await withEgressWindow(resolveClusterConnect(options, CONNECT_OPTIONS), options);
@@ -112,12 +113,14 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return this.#poller.session;
   }
 
-  /** The id that the cluster got when it was bootstrapped or last restored. Undefined if it has Java members. */
+  /**
+   * The id that the cluster was assigned at its bootstrap or last restore. Undefined if the cluster has Java members.
+   */
   get incarnationId(): string | undefined {
     return this.#poller.link.metadata.incarnationId;
   }
 
-  /** Whether the leader accepts messages. */
+  /** Whether the client has a session with a leader that accepts its messages. */
   get isConnected(): boolean {
     return this.#poller.status.isConnected;
   }
@@ -128,8 +131,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * The client of the media driver. Unless the application supplied it, a restart of the media driver replaces it with
-   * a new one.
+   * The Aeron client that connects to the media driver. It is replaced when the media driver restarts, unless the
+   * application supplied it.
    */
   get aeron(): Aeron {
     return this.#poller.aeron;
@@ -153,9 +156,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Sends a message. Waits while the cluster can't accept it: while the cluster is busy or elects a leader, or while
-   * there is no session. Messages are sent in the order of the calls. Do not change the bytes until the promise
-   * settles.
+   * Sends a message. The call waits while the cluster is busy or elects a leader, and while there is no session.
+   * Messages are sent in the order of the calls. Do not change the bytes until the promise settles.
    *
    * The promise resolves when the message is sent. Only a response from the service confirms that the cluster has
    * handled it: see `request`.
@@ -173,15 +175,15 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * Sends a message and waits for its response. Requests are sent in the order of the calls. One response settles one
    * request. Do not change the bytes until the promise settles.
    *
-   *     const client = await ClusterClient.connect({ ingressEndpoints, correlationIdOf: orderIdOf });
-   *     const response = await client.request(order, orderId);
+   * const client = await ClusterClient.connect({ ingressEndpoints, correlationIdOf: orderIdOf }); const response =
+   * await client.request(order, orderId);
    *
    * @param match the key that `correlationIdOf` reads from the response, or a function that recognises the response.
-   * Each message is tried against the functions of all pending requests, oldest first. So keys are faster, unless the
-   * responses arrive in order.
-   * @throws AeronError TIMEOUT, CLUSTER_SESSION_LOST, CLUSTER_INCARNATION_CHANGED, CLOSED; the signal's reason. Then it
-   * is unknown whether the cluster has handled the message. INVALID_ARGUMENT for a key that is pending, or without
-   * `correlationIdOf`.
+   *   Each message is tried against the functions of all pending requests, oldest first. So keys are faster, unless the
+   *   responses arrive in order.
+   * @throws AeronError TIMEOUT, CLUSTER_SESSION_LOST, CLUSTER_INCARNATION_CHANGED, CLOSED; the signal's reason. After
+   *   any of these errors, it is unknown whether the cluster has handled the message. INVALID_ARGUMENT if a pending
+   *   request has the same key, or if `match` is a key and `correlationIdOf` is not set.
    */
   request(
     message: MessageBytes | MessageParts,
@@ -194,8 +196,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /**
    * Like an idempotent `request`, for a read-only message. The query sees the effect of every message that the cluster
    * has acknowledged, and of every message that this session has sent. The leader passes the query to the service's
-   * `onQuery`, and the log does not grow. A cluster that can't do that, such as a Java cluster, treats the query as an
-   * ordinary message. The response to a query can arrive after the responses to later requests.
+   * `onQuery`, and the log does not grow. A cluster without query support, such as a Java cluster, treats the query as
+   * an ordinary message. The response to a query can arrive after the responses to later requests.
    *
    * @throws the errors of `request`.
    */
@@ -263,7 +265,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * The members, as the leader sees them.
+   * Returns the leader's view of the cluster's members.
    *
    * @throws AeronError TIMEOUT, by default after 30 s; CLOSED; the signal's reason.
    */
@@ -273,8 +275,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Adds a member to the cluster. Afterwards, start that member with `join`. It votes as soon as it has caught up,
-   * unless it is a `standby`.
+   * Adds a member to the cluster. Afterwards, start that member with `join`. The member becomes a voter as soon as it
+   * has caught up, unless `options.standby` is true.
    *
    * Like every membership change, this call needs authorisation, is safe to retry, and resolves when a quorum has
    * stored the change. After an abort, the change may still happen.
@@ -302,7 +304,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Changes a member's address. If the member still runs at the old one, it stops. @throws the errors of `addMember`.
+   * Changes a member's address. A member that still runs at the old address stops. @throws the errors of `addMember`.
    */
   async moveMember(
     idOrAddress: number | string,
@@ -342,8 +344,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * Closes the session. Also closes the Aeron client, unless the application supplied that client. Pending requests
    * fail. Idempotent.
    *
-   * The call first waits until all messages without a response have reached the leader's machine. If that takes longer
-   * than `closeTimeoutNs` of the Aeron client, the error handler gets NOT_DELIVERED. It never rejects.
+   * The call first waits until the leader's machine has received every sent message that has no response yet. If that
+   * takes longer than `closeTimeoutNs` of the Aeron client, the error handler gets NOT_DELIVERED. It never rejects.
    */
   close(): Promise<void> {
     this.#closePromise ??= this.#poller.close();

@@ -17,8 +17,8 @@ import type { ConnectPermit } from './connect-limiter.ts';
 import type { ClusterMessage, EgressListener } from './egress-stream.ts';
 
 /**
- * The first reconnect delay after a service closes the session. The delay doubles with each such close, until a session
- * lasts `MAX_BACKOFF_NS`.
+ * The first reconnect delay after a service closes the session. The delay doubles each time, and is reset once a
+ * session has stayed open for `MAX_BACKOFF_NS`.
  */
 const INITIAL_BACKOFF_NS = 200_000_000;
 const MAX_BACKOFF_NS = 10e9;
@@ -49,27 +49,28 @@ export interface ClusterClientEvents {
    * messages.
    */
   sessionLost: [reason: Error];
-  /** There is a new session after `sessionLost`. The cluster does not know that it is the same client. */
+  /** A new session has opened after `sessionLost`. The cluster treats this client as a new client. */
   sessionRestored: [session: ClusterSessionInfo, cause: SessionLossCause];
   /**
    * The new session is with a cluster that was restored or bootstrapped again, so acknowledged messages may be missing.
    * All pending calls fail with this error. Without a listener, the error handler gets it.
    */
   incarnationChanged: [error: Error];
-  /** An attempt to open another session failed or is overdue. The client keeps trying. */
+  /** An attempt to open a new session failed, or has exceeded its timeout. The client keeps trying. */
   connectError: [error: Error];
 }
 
 export interface ClusterLinkListener extends EgressListener {
   /** A session opened. @param cause why the previous session was lost; undefined for the first session. */
   onConnected(cause: SessionLossCause | undefined): void;
-  /** An attempt to connect failed or is overdue. The link keeps trying. */
+  /** An attempt to connect failed, or has exceeded its timeout. The link keeps trying. */
   onConnectError(error: Error): void;
-  /** The new session is with another incarnation. Nothing has been sent to it yet. */
+  /** The new session is with another incarnation of the cluster. Nothing has been sent on this session yet. */
   onIncarnationChanged(error: AeronError): void;
   onSessionLost(reason: Error, isClosedByService: boolean): void;
   /**
-   * Requests a permit to reconnect. If the link has to wait, the listener triggers a poll when the permit is granted.
+   * Requests a `ConnectLimiter` permit to reconnect. If the link must wait, the listener polls it once the permit
+   * arrives.
    */
   acquirePermit(signal: AbortSignal): ConnectPermit | Promise<ConnectPermit>;
 }
@@ -77,13 +78,17 @@ export interface ClusterLinkListener extends EgressListener {
 export class ClusterLink extends ReconnectingLink<OpenedSession> {
   /** The last time at which the stream to the leader was connected. */
   leaderSeenNs = 0;
-  /** Whether the last poll left the session without a leader. Then nothing can be sent until a message arrives. */
+  /**
+   * Whether the session had no leader at the last poll. If so, nothing can be sent until a new leader announces itself.
+   */
   awaitsLeader = false;
   readonly metadata: ClusterMetadata;
   readonly #config: ClusterClientConfig;
   readonly #listener: ClusterLinkListener;
   readonly #closed = new AbortController();
-  /** This link's connect permit. It is released when the attempt succeeds or fails, or earlier on a timeout. */
+  /**
+   * The `ConnectLimiter` permit for the current attempt. It is released when the attempt ends, or earlier on a timeout.
+   */
   #permit: ConnectPermit | undefined;
   #session: AeronCluster | undefined;
   #lastSession: SessionName | undefined;
@@ -117,7 +122,9 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     return this.#session?.isClosed ? undefined : this.#session;
   }
 
-  /** The maximum message length that fits both the log and this client's ingress. Undefined while unknown. */
+  /**
+   * The maximum payload length that fits both the cluster's log and the ingress publication. Undefined while unknown.
+   */
   get maxMessageLength(): number | undefined {
     const { metadata, session } = this;
     const publicationLimit = session?.ingressPublication?.maxMessageLength;
@@ -268,14 +275,14 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   }
 }
 
-// The cause of a lost session. While the cluster is unreachable, all causes look the same. So the client can determine
-// the cause only when the next session has opened.
+// While the cluster is unreachable, the client can't tell why it lost its session. It determines the cause only when
+// the next session has opened.
 
 /**
  * The reason why the last session was lost.
  *
- * - `CLUSTER_RESTARTED`: the leader was restarted since that session. A Java leader does not report this, so the cause
- *   is then `LEADER_CHANGED`.
+ * - `CLUSTER_RESTARTED`: the leader has restarted since the lost session. A Java leader does not report this, so the
+ *   cause is then `LEADER_CHANGED`.
  * - `LEADER_CHANGED`: there was an election, and the new leader did not reach the client in time.
  * - `CONNECTION_LOST`: the leader is the same. The network failed, or this process sent nothing for too long.
  * - `CLOSED_BY_SERVICE`: a service closed the session.

@@ -9,9 +9,8 @@ import type { ClusterClientConfig } from './cluster-client-options.ts';
 import { parseEndpoints } from './ingress-endpoints.ts';
 
 /**
- * The client switches to another incarnation when only members of other incarnations have responded for this long. That
- * is long enough for a restart of the client's incarnation after a power failure, when members wait 10 s for their mark
- * files.
+ * If only members of other incarnations have responded for this long, the client switches incarnation. The delay gives
+ * the current incarnation time to restart after a power failure, when members wait 10 s for their mark files to expire.
  */
 const INCARNATION_SWITCH_DELAY_NS = 20e9;
 /** A member's ingress port is its reply port plus this offset. */
@@ -25,7 +24,9 @@ export class ClusterMetadata {
   readonly #config: ClusterClientConfig;
   /** The ingress endpoints that the cluster last reported. */
   #discoveredEndpoints: readonly string[] = [];
-  /** The incarnation id of each member of another incarnation that responded since the last session, by endpoint. */
+  /**
+   * For each endpoint that has responded with a different incarnation since the last session, that incarnation's id.
+   */
   readonly #foreignMembers = new Map<string | undefined, string>();
   /** The time since which only members of other incarnations have responded. */
   #foreignOnlySinceNs = Number.POSITIVE_INFINITY;
@@ -60,11 +61,11 @@ export class ClusterMetadata {
 
   /**
    * Returns the ingress endpoint at which this client reaches a new leader. The address that the leader announces may
-   * be unreachable from this client's network. But the leader's stream comes from its reply endpoint as this client
-   * sees it, so the source of that stream is used where possible.
+   * be unreachable from this client's network. So the result is derived from the source address of the leader's stream
+   * where possible, which is the leader's reply endpoint as seen from this client.
    *
-   * @param source the source address of the leader's stream. If the leader sent directly to the egress endpoint, its
-   * port matches no reply endpoint.
+   * @param source that source address. If the leader sent directly to the egress endpoint, the source port matches no
+   *   reply endpoint, and `announced` is returned.
    */
   ingressOf(announced: string | undefined, source: string): string | undefined {
     const members = [...this.replyEndpoints].filter(([, reply]) => portOf(reply) === portOf(source));
@@ -74,7 +75,7 @@ export class ClusterMetadata {
     return exact?.[0] ?? (members[0] === undefined ? announced : withPort(source, portOf(members[0][0])));
   }
 
-  /** The incarnation that the next session must have. Undefined once the client has given up on its incarnation. */
+  /** The incarnation id that the next session must have. Undefined once the client accepts any incarnation. */
   get requiredIncarnationId(): string | undefined {
     const endpoints = [...(this.config.channels.endpoints?.values() ?? [undefined])];
     const isGone =
@@ -115,7 +116,7 @@ export class ClusterMetadata {
     return this.requiredIncarnationId === undefined;
   }
 
-  /** Records that a member of the client's own incarnation responded. Any response counts, even a rejection. */
+  /** Records that a member of the client's current incarnation responded. Any response counts, even a rejection. */
   onMemberContact(endpoint: string | undefined): void {
     this.#foreignMembers.delete(endpoint);
     this.#foreignOnlySinceNs = Number.POSITIVE_INFINITY;

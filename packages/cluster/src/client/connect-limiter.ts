@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets the clients of one thread connect to a cluster a few at a time. If hundreds connected concurrently, they would
- * all wait for the same media drivers, and none would finish in time. Later clients contact only the leader that an
- * earlier client found. See docs/internals/consensus.md#client-sessions.
+ * Limits how many clients of one thread connect to a cluster concurrently. If hundreds connected concurrently, they
+ * would all wait for the same media drivers, and none would finish in time. Later clients contact only the leader that
+ * an earlier client found. See docs/internals/consensus.md#client-sessions.
  */
 
 /**
- * The initial limit on concurrent connects. It is low, because the first clients contact all members, which is
- * expensive. Each successful connect raises the limit by one.
+ * The initial limit on concurrent connects. It is low, because the first clients must contact every member to find the
+ * leader, which is expensive. Each successful connect raises the limit by one.
  */
 const INITIAL_CONCURRENT_CONNECTS = 2;
 const MAX_CONCURRENT_CONNECTS = 16;
@@ -30,14 +30,14 @@ export interface ConnectPermit {
   /**
    * Releases the permit. Call it when the attempt opens a session or fails. Idempotent.
    *
-   * @param leaderEndpoint the ingress endpoint of the leader. It is undefined after an error, and empty if the ingress
-   * channel alone reaches the cluster.
+   * @param leaderEndpoint the ingress endpoint of the leader. It is undefined after an error, and empty if the client
+   *   uses only the ingress channel, without a list of endpoints.
    */
   end(leaderEndpoint?: string): void;
   /**
-   * Decides whether to release the permit when an attempt times out but continues. If another client has connected
-   * since the last timeout, the permit is kept: the machines may be overloaded, and more attempts would slow them
-   * further. Otherwise the permit is released, so that clients that can't connect do not block the others.
+   * Call this when an attempt exceeds its timeout but keeps running. If another client has connected since the last
+   * timeout, the permit is kept: the machines may be overloaded, and more attempts would slow them further. Otherwise
+   * the permit is released, so that clients that can't connect do not block the others.
    */
   onTimeout(): void;
 }
@@ -50,8 +50,8 @@ export class ConnectLimiter {
    * Returns a connect permit, or a promise of one if the client has to wait.
    *
    * @param cluster a key that identifies the cluster.
-   * @param isOverdue returns whether the client's timeout has expired. An overdue client stops waiting if the attempts
-   * ahead of it all fail.
+   * @param isOverdue returns whether the client's timeout has expired. Such a client gets a permit beyond the limit if
+   *   an attempt ahead of it fails and none has succeeded meanwhile.
    * @throws the signal's reason.
    */
   acquire(cluster: string, isOverdue: () => boolean, signal?: AbortSignal): ConnectPermit | Promise<ConnectPermit> {

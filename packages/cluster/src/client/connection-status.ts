@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tracks why a client has no usable session. It supplies error messages and outage reports. */
+/** Tracks why a client has no usable session, for error messages and outage reports. */
 import { AeronError, isAeronError, type MessageText, NS_PER_MS, withFields } from '@aeron/core/internal';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 import type { ClusterLink } from './cluster-link.ts';
 
-/** Observes the outages of a client. An outage lasts from the loss of the session or the leader until both are back. */
+/**
+ * Observes the outages of a client. An outage starts when the client loses its session or the leader, and ends when it
+ * has both again.
+ */
 export interface OutageListener {
   /** Whether `onLost` was called, and the outage has not ended since. */
   readonly isLost: boolean;
@@ -59,7 +62,10 @@ export class ConnectionStatus {
     this.awaitsLeader = link.awaitsLeader;
   }
 
-  /** Returns an error if the user's Aeron client is closed, or the media driver is unavailable beyond its timeout. */
+  /**
+   * Returns an error if the Aeron client that the application passed in is closed, or if the media driver has been
+   * unavailable for longer than `driverTimeoutMs`.
+   */
   driverFailure(): Error | undefined {
     const { isClosed, closeReason: cause, settings } = this.#link.aeron;
     if (!isClosed) {

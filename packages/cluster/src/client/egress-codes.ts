@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Java's names for the codes that an `EgressListener` receives. Each value is its own name, so logs can show it. */
+/** The codes that an `EgressListener` receives, named as in Java Aeron. Each value is a string equal to its key. */
 import { AdminResponseCode as WireAdminResponseCode, EventCode as WireEventCode } from '@aeron/codecs/internal-cluster';
 import type { ClusterAdminResponse, ClusterSessionEvent } from './egress-stream.ts';
 

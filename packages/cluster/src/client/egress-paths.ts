@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The network paths by which the members reach one egress subscription. The client's media driver keeps a path open to
- * the reply endpoint of each member. So a new leader already has a path to the client when it is elected. See ADR 276.
+ * The network paths by which the members reach one egress subscription. The client's media driver keeps a path through
+ * NAT and firewalls open to each member's reply endpoint. A newly elected leader can therefore reach the client at
+ * once. See ADR 276.
  */
 import { RegistrationError, type Subscription } from '@aeron/client';
 import { ChannelUri, ErrorCode } from '@aeron/codecs/internal';
@@ -10,7 +11,7 @@ import { newSessionSecret } from '../state/session-owner.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 import type { ClusterMetadata } from './cluster-metadata.ts';
 
-/** Builds an egress channel with a random path id. Without security keys, only that id protects the path. */
+/** Builds an egress channel with a random path id. Without security keys, only this id keeps attackers off the path. */
 export function newEgressChannel({ channels, platform }: ClusterClientConfig): string {
   if (channels.replyEndpoints.size === 0) {
     return channels.egress;
@@ -45,8 +46,8 @@ export class EgressPaths {
   }
 
   /**
-   * Reports a path error, unless a Java or C driver rejected the path. With such a driver, members send to the egress
-   * endpoint.
+   * Reports a path error, unless the driver is a Java or C driver, which does not support paths. With such a driver,
+   * members send to the egress endpoint.
    */
   readonly #onError = (error: unknown): void => {
     const isUnsupported = error instanceof RegistrationError && error.errorCodeValue === ErrorCode.INVALID_CHANNEL;

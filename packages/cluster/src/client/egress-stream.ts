@@ -39,7 +39,9 @@ export interface SessionObserver {
   onNewLeader(leader: NewLeader, image: Image): void;
 }
 
-/** Gets what the cluster sends to a gateway about the sessions that it relays. */
+/**
+ * Receives the events and messages that the cluster sends to a gateway for the client sessions that the gateway relays.
+ */
 export interface RelayListener {
   onEvent(event: RelayEventFields): void;
   /** @param message is valid only during the call. */
@@ -52,7 +54,9 @@ export class EgressStream {
   readonly #clusterSessionId: number;
   readonly #listener: EgressListener;
   readonly #readFromStandby: boolean;
-  /** The last image whose sender passed the identity check, so that the check need not run for each message. */
+  /**
+   * The last image whose sender passed the role check in `#onMessage`, so that the check need not run for each message.
+   */
   #checkedImage: unknown;
   #isControlled = false;
   readonly #assembler: ControlledFragmentAssembler;
@@ -102,7 +106,7 @@ export class EgressStream {
   }
 
   /**
-   * @param isControlled whether the results of the listener control the poll.
+   * @param isControlled whether the listener's return value is used as a `ControlledAction`.
    * @returns the number of fragments read.
    */
   poll(isControlled: boolean): number {
@@ -176,7 +180,7 @@ export class EgressStream {
   }
 }
 
-/** @throws AeronError INVALID_ARGUMENT if a callback is not a function, or if one that borrows a buffer is async. */
+/** @throws AeronError INVALID_ARGUMENT if a callback is not a function, or if one that is passed a buffer is async. */
 export function checkEgressListener(listener: EgressListener): void {
   checkArgument('listener', listener, Expect.object('a listener with an onMessage method', 'onMessage'));
   checkListener(listener, {
@@ -220,7 +224,7 @@ export class ClusterMessage {
     this.#timestamp = timestamp;
   }
 
-  /** The exact 64-bit timestamp. In nanoseconds, `timestamp` is rounded to the nearest double. */
+  /** The exact 64-bit timestamp. If the cluster's time unit is nanoseconds, `timestamp` loses precision. */
   get timestampExact(): bigint {
     return BigInt(this.#timestamp);
   }
@@ -281,8 +285,8 @@ export interface EgressListener {
   /**
    * A message from a service.
    *
-   * @param timestamp cluster time at which the service sent the message, in the time unit of the cluster. In
-   * nanoseconds it is rounded to a double, and `buffer.getBigInt64(offset - 8)` has all 64 bits.
+   * @param timestamp cluster time at which the service sent the message, in the time unit of the cluster. If that unit
+   *   is nanoseconds, the value loses precision. `buffer.getBigInt64(offset - 8)` gives the exact value.
    */
   onMessage(
     clusterSessionId: number,

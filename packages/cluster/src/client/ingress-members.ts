@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The members that a connecting client tries round-robin. The publications to all members stay open for the whole
- * attempt. On a slow machine or network, a new publication would take longer to connect than the client waits for one
- * member.
+ * attempt. If they were reopened for each try, they might never connect in time on a slow machine or network.
  */
 import type { Aeron, Publication } from '@aeron/client';
 import type { AtomicBuffer } from '@aeron/core';
@@ -17,9 +16,14 @@ const REDIRECT_TIMEOUT_NS = 2e9;
  * redirect.
  */
 const CONFIGURED_GRACE_NS = 250e6;
-/** A publication that does not connect within this time is replaced, as a member may reject a timed-out stream. */
+/**
+ * A publication that does not connect within this time is replaced, because a member may reject a stream that timed
+ * out.
+ */
 const RENEWAL_NS = 20e9;
-/** The `renewAtNs` of a publication that has connected once: it is replaced as soon as it disconnects. */
+/**
+ * The `renewAtNs` of a publication that has been connected. Such a publication is replaced as soon as it disconnects.
+ */
 const IMMEDIATELY = Number.NEGATIVE_INFINITY;
 
 interface Candidate {
@@ -49,7 +53,7 @@ export class IngressMembers {
   #announcedLeader: { readonly endpoint: string; readonly untilNs: number } | undefined;
   /** The members that were tried since the client last followed a redirect. */
   readonly #attemptedCandidates = new Set<Candidate>();
-  /** The endpoints to connect to only if the likely leader fails. */
+  /** The remaining endpoints, which are tried only if the expected leader does not open a session. */
   #spareEndpoints: string[] = [];
 
   constructor(aeron: Aeron, config: ClusterClientConfig, likelyLeader = '') {
@@ -106,8 +110,8 @@ export class IngressMembers {
   /**
    * Follows a redirect: the leader is tried next.
    *
-   * @param list the endpoints of all members. If the leader's endpoint is missing, all listed members are tried one
-   * after the other.
+   * @param list the ingress endpoints of all members, from the redirect. If the leader's endpoint is missing, all
+   *   listed members are tried one after the other.
    */
   redirect(list: string, leaderMemberId: number): void {
     const all = parseEndpoints(list);
@@ -158,7 +162,10 @@ export class IngressMembers {
     return connected.find((candidate) => candidate === (this.#leader ?? candidate));
   }
 
-  /** Polls a member's publication and replaces it when due. @returns whether it is connected. */
+  /**
+   * Polls a member's publication, and replaces it if it is unconnected at `renewAtNs`. @returns whether it is
+   * connected.
+   */
   #poll(candidate: Candidate, nowNs: number): boolean {
     if (candidate.ingress.poll()?.isConnected) {
       candidate.renewAtNs = IMMEDIATELY;

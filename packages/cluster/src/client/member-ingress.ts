@@ -26,11 +26,11 @@ export class MemberIngress {
   #pending: PendingResource<Publication> | undefined;
   #publication: Publication | undefined;
   #retryAtNs = Number.NEGATIVE_INFINITY;
-  /** The session whose secret has not been sent to the member yet. */
+  /** The existing session whose secret must still be sent to this member, to prove that the client owns the session. */
   #unauthenticatedSession: SessionName | undefined;
 
   /**
-   * @param endpoint the member's ingress endpoint; undefined if the ingress channel alone reaches the member.
+   * @param endpoint the member's ingress endpoint; undefined if the ingress channel already has the address.
    * @param continued the existing session that continues with this member, if any.
    */
   constructor(aeron: Aeron, config: ClusterClientConfig, endpoint?: string, continued?: SessionName) {

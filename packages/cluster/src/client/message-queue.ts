@@ -51,7 +51,8 @@ export class MessageQueues {
   }
 
   /**
-   * Whether any queue is full. A higher limit applies while the client reads ahead to find the response to a request.
+   * Whether any queue is full. The limit is higher while a request awaits its response, which may be behind other
+   * messages.
    */
   isFull(readsAhead: boolean): boolean {
     for (const queue of this.#queues) {
@@ -137,7 +138,7 @@ export class MessageQueue implements AsyncIterableIterator<ClusterMessage, undef
   }
 
   next(): Promise<IteratorResult<ClusterMessage, undefined>> {
-    // `#next` must run first, because it makes `isAwaited` true, which keeps the process alive.
+    // Call `#next` first, so that `#onTaken` sees `isAwaited` as true and keeps the process alive.
     return this.#onTaken(this.#next());
   }
 

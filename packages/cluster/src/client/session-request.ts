@@ -10,9 +10,9 @@ import type { ClusterClientConfig } from './cluster-client-options.ts';
 export interface ConnectInfo {
   readonly correlationId: number | bigint;
   readonly responseChannel: string;
-  /** The last session of this client, which the cluster may close immediately. */
+  /** This client's previous session, which the cluster may now close without waiting for its timeout. */
   readonly replaced: SessionName | undefined;
-  /** The incarnation that the session must have. */
+  /** If set, only this incarnation of the cluster may open the session. */
   readonly incarnationId?: string | undefined;
 }
 

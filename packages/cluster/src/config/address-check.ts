@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Resolves the host names of a cluster, and logs problems with their addresses. It never delays startup. */
+/**
+ * Resolves the host names of a cluster, and logs problems with their addresses. The check runs in the background, so it
+ * never delays startup.
+ */
 import {
   Backoff,
   type ComponentLogger,
@@ -61,7 +64,7 @@ export class AddressCheck {
     return [...this.#lookups.values()].some(({ state }) => state === 'pending');
   }
 
-  /** The current lookup results. */
+  /** Returns the endpoints with the current results of their DNS lookups. */
   view(): AddressView {
     const resolved = this.#endpoints.flatMap((endpoint) => {
       const address = preferredAddress(this.#lookups.get(endpoint.host)?.addresses ?? []);
@@ -73,8 +76,9 @@ export class AddressCheck {
   }
 
   /**
-   * Logs address errors as the names resolve, until `close`. It skips two findings that a healthy startup can have:
-   * unresolved names (the driver has its own resolver), and non-local addresses (a member may list an external one).
+   * Logs address errors as the names resolve, until `close`. Two findings are not logged, because they can occur in a
+   * healthy startup: unresolved names (the driver has its own resolver), and an own address that is not local (a member
+   * may list its external address).
    */
   watch(logger: ComponentLogger, backoffMs = new Backoff(FIRST_POLL_MS, MAX_POLL_MS)): void {
     this.#timer = undefined;
@@ -148,7 +152,7 @@ export function portFindings({ resolved }: AddressView): AddressFinding[] {
   return checkPortNumbers(resolved.filter(({ memberId }) => memberId !== undefined));
 }
 
-/** Starts a server, and keeps the check running until that server closes. @throws any error from `start`. */
+/** Starts a server, and keeps the address check running until that server closes. @throws any error from `start`. */
 export async function startChecked<Started extends Pick<Server, 'close'>>(
   check: AddressCheck,
   logger: ComponentLogger,

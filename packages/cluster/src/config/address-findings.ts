@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The rules for a cluster's addresses, applied by `config doctor` and at each startup. The functions are pure. */
+/** Checks of a cluster's addresses, which `config doctor` and each startup run. The functions do no I/O. */
 import { isLoopback, type MessageText, PORT_MAX, type SocketAddress, withFields } from '@aeron/core/internal';
 import type { ClusterMember } from './cluster-members.ts';
 

@@ -16,12 +16,12 @@ export const channelSettings = settingsTable(
     membersCheck: choice(['endpoints', 'ids'], {
       property: 'aeron.cluster.members.check',
       default: 'endpoints',
-      doc: 'Which parts of the member list must be equal between this member and its peers: ids and consensus endpoints, or only ids. Setting `ids` on one side is enough. Use `ids` while you change the address of a Java member. A leader with `ids` rejects membership changes.',
+      doc: 'Which parts of the member list must be equal between this member and its peers: ids and consensus endpoints, or only ids. It is enough if one of two members sets `ids`. Use `ids` while you change the address of a Java member. A leader with `ids` rejects membership changes.',
     }),
     memberEndpoints: text({
       property: 'aeron.cluster.member.endpoints',
       default: '',
-      doc: 'The endpoints of this member without its id. If clusterMembers is set too, the two must match.',
+      doc: 'The entry of this member in clusterMembers, without the leading id. If clusterMembers is set too, the two must match.',
     }),
     join: list({
       property: 'aeron.cluster.join',
@@ -52,7 +52,7 @@ export const channelSettings = settingsTable(
     }),
     egressChannel: text({
       property: 'aeron.cluster.egress.channel',
-      doc: "Parameters that override those in clients' response channels, such as the interface to send from.",
+      doc: 'Channel parameters that override those in the response channels of clients, such as the interface to send from.',
     }),
     replyEndpoint: text({
       property: 'aeron.cluster.reply.endpoint',

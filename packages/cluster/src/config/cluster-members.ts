@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The members of a cluster as users write them:
+ * Parses and formats a cluster's member list, which users write like this:
  *
- *     0,host0:9002,host0:9003,host0:9004,host0:9005,host0:9001|1,host1:9102,…
+ * 0,host0:9002,host0:9003,host0:9004,host0:9005,host0:9001|1,host1:9102,…
  *
  * @source aeron-cluster/ClusterMember
  */
@@ -23,9 +23,9 @@ export interface ClusterMember {
   readonly catchupEndpoint: string;
   /** The endpoint at which the archive accepts clients. */
   readonly archiveEndpoint: string;
-  /** Control endpoint for responses of the archive; often empty. */
+  /** The control endpoint from which the archive sends responses. Empty if not configured. */
   readonly archiveResponseEndpoint: string;
-  /** Control endpoint for egress; often empty. */
+  /** The control endpoint from which the member sends egress. Empty if not configured. */
   readonly egressResponseEndpoint: string;
 }
 
@@ -33,7 +33,7 @@ const MEMBER_FORMAT = 'id,ingress,consensus,log,catchup,archive[,archiveResponse
 const MIN_PARTS = 6;
 const MAX_PARTS = 8;
 const ENDPOINT_PATTERN = /^(\[[0-9a-fA-F:.%]+\]|[^:,|\s]+):(\d{1,5})$/;
-/** The number of UDP ports that a member uses above the port of its `host:port` address. */
+/** A member with the address `host:port` also uses this many consecutive UDP ports after `port`. */
 export const PORT_COUNT = 5;
 const MAX_PORT = 65_535;
 const IPV4 = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/;

@@ -50,25 +50,25 @@ type Settings = SettingsConfig<typeof consensusModuleSettings>;
 export interface DerivedModuleSettings {
   /** Decides which application versions are compatible. If it is undefined, the major versions must be equal. */
   readonly appVersionValidator?: AppVersionValidator | undefined;
-  /** Absolute path. */
+  /** The absolute path of the media driver's directory. */
   readonly aeronDirectoryName: string;
-  /** Absolute path. */
+  /** The absolute path of the directory that holds the mark file. */
   readonly markFileDirectoryName: string;
-  /** Absolute path. */
+  /** The absolute path of the services' cluster directory. */
   readonly servicesDirectoryName: string;
   readonly replicationChannel: string;
   /** Defaults to 10 s. */
   readonly leaderHeartbeatTimeoutNs: number;
   /**
-   * The minimum leader failure timeout among non-Java members. Equals the heartbeat timeout if the user set that
-   * timeout explicitly.
+   * The lower bound of the timeout for detecting a failed leader, in a cluster without Java Aeron members. It equals
+   * the heartbeat timeout if the user set that timeout explicitly.
    */
   readonly minLeaderTimeoutNs: number;
   /** Defaults to 60 s. */
   readonly startupCanvassTimeoutNs: number;
   /**
-   * Replaces the startup canvass timeout for a member that has a log and no Java peers. It is shorter than that timeout
-   * only if the user has set neither the startup canvass timeout nor the heartbeat timeout.
+   * The startup canvass timeout for a member that already has a log, in a cluster without Java Aeron members. It is
+   * shorter than `startupCanvassTimeoutNs` only if the user set neither that timeout nor the heartbeat timeout.
    */
   readonly restartCanvassTimeoutNs: number;
   /** The members listed in the settings. A cluster that already has data uses its stored list instead. */
@@ -77,7 +77,7 @@ export interface DerivedModuleSettings {
   readonly member: ClusterMember;
 }
 
-/** Every setting, resolved and checked. */
+/** All settings of the consensus module, resolved and validated. */
 export type ConsensusModuleConfig = Omit<
   SettingsConfig<typeof consensusModuleSettings>,
   keyof DerivedModuleSettings | 'clusterMembers'
@@ -149,7 +149,7 @@ export function resolveConsensusModuleConfig(
   });
 }
 
-/** Derives the election timeouts. Explicit values act as in Java Aeron; defaults are shorter among non-Java members. */
+/** Derives the election timeouts. Explicit values act as in Java Aeron. Without Java members, defaults are shorter. */
 function electionTimeouts(settings: Omit<Settings, 'clusterMembers'>) {
   const {
     leaderHeartbeatIntervalNs,
@@ -234,7 +234,7 @@ function ipcProblem(name: string, channel: string): string | undefined {
     : `expected a channel that starts with aeron:ipc: ${name}=${channel}`;
 }
 
-/** Timeouts may fire this late, so that they can share wake-ups. */
+/** Timers may fire up to this much late, so that one wake-up can serve several of them. */
 const MAX_PARK_NS = 100_000_000;
 
 /** The maximum time for which an idle member may sleep, and therefore the maximum delay of its timers. */

@@ -52,7 +52,7 @@ export const directorySettings = settingsTable(
       isBasic: true,
       default: '0',
       doc:
-        'Free disk space that each member reserves. Unless a majority of members has this much free space, the cluster rejects messages; a typed service still allows reads, acknowledgements and deletions. A leader with less free space transfers leadership to a follower that has enough. When free space falls below twice this value, a member logs a warning, and takes a snapshot if retention is enabled. ' +
+        'Free disk space that each member reserves. Unless a majority of members has this much free space, the cluster rejects messages; a typed service still allows reads, acknowledgements and deletions. If the free space of the leader falls below this value, it transfers leadership to a follower that has enough. When free space falls below twice this value, a member logs a warning, and takes a snapshot if retention is enabled. ' +
         "0: no reserve. If `aeron-cluster` runs the archive too, the default is the archive's low storage threshold plus four segment files. When you set it, also allow for the size of a snapshot.",
     }),
     storageDirectoryName: text({
@@ -101,11 +101,11 @@ export const directorySettings = settingsTable(
     isAppVersionStrict: boolean({
       property: 'aeron.cluster.app.version.strict',
       default: true,
-      doc: 'Whether a member rejects peers and log entries of another minor version, unless an app version validator is set. If false, the member applies such entries, as Java Aeron does, which can change the results of already acknowledged calls.',
+      doc: 'Whether a member rejects peers and log entries whose app version has a different minor version. Ignored if an app version validator is set. If false, the member applies such entries, as Java Aeron does, which can change the results of already acknowledged calls.',
     }),
     acceptedSnapshotVersion: semanticVersion({
       property: 'aeron.cluster.accept.snapshot.version',
-      doc: 'Lets a member load the snapshots and replay the log written by service versions up to this value, whatever their `minReaderVersion` is. Use it only for a rollback to code that reads the whole snapshot and produces the same results as the newer version. Otherwise acknowledged writes are lost.',
+      doc: 'Lets a member load the snapshots and replay the log written by service versions up to this value, whatever their `minReaderVersion` is. Use it only for a rollback, and only if the older code reads all data in the snapshot and produces the same results as the newer code. Otherwise acknowledged writes are lost.',
     }),
     acceptsChangedCode: boolean({
       property: 'aeron.cluster.accept.changed.code',

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Feature levels are versions of this implementation's replicated logic for typed services and topics. The log records
- * which level applies, so members of two builds compute the same results. See
+ * the active level, so members that run different builds compute the same results. See
  * docs/internals/typed-services.md#feature-levels, which also explains how to change a rule.
  */
 import { AgentTerminationError, COMMIT, VERSION, withFields } from '@aeron/core/internal';
 
 /** The feature levels that a member's build can run. */
 export interface SupportedLevels {
-  /** The release and its commit. */
+  /** The release version and its Git commit, as `version+commit`. */
   readonly build: string;
   readonly oldestLevel: number;
   readonly newestLevel: number;
@@ -16,7 +16,7 @@ export interface SupportedLevels {
 
 export const SUPPORTED_LEVELS: SupportedLevels = { build: `${VERSION}+${COMMIT}`, oldestLevel: 1, newestLevel: 1 };
 
-/** Checks that this build supports the data's feature level. @throws AgentTerminationError with advice. */
+/** Checks that this build supports the feature level of the stored data. @throws AgentTerminationError if not. */
 export function requireFeatureLevel({ build, oldestLevel, newestLevel }: SupportedLevels, featureLevel: number): void {
   const levels = `${oldestLevel}..${newestLevel}`;
   const details = withFields`featureLevel=${featureLevel} build=${build} levels=${levels}`;

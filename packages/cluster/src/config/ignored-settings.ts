@@ -25,7 +25,7 @@ export const ignoredSettings = settingsTable(
       'only a backup reads this setting',
     ),
     dynamicJoinInterval: ignored(
-      text({ property: 'aeron.cluster.dynamic.join.interval', doc: 'Interval of requests to join.' }),
+      text({ property: 'aeron.cluster.dynamic.join.interval', doc: 'Interval between join requests.' }),
       NO_DYNAMIC_JOIN,
       '1s',
     ),
@@ -36,7 +36,7 @@ export const ignoredSettings = settingsTable(
     ),
     standbySnapshotEnabled: ignored(
       text({ property: 'aeron.cluster.standby.snapshot.enabled', doc: 'Lets a service take standby snapshots.' }),
-      'it belongs to the standby of Aeron Premium',
+      'it applies only to the standby feature of Aeron Premium',
       'false',
     ),
   },

@@ -11,13 +11,13 @@ const AUTHORISATIONS = ['ALLOW_BACKUP_AND_STANDBY', 'ALLOW_ALL', 'DENY_ALL', 'cu
 interface PolicySetting {
   readonly what: string;
   readonly property: string;
-  /** The names of the values, if they are codes. */
+  /** The display name of each numeric value, indexed by that value. */
   readonly names?: readonly string[];
 }
 
 /**
- * The settings that members compare. Messages between members carry each row as an int32, in this order. Custom code
- * can't be compared, so a row indicates only whether there is such code.
+ * The settings that members compare. Messages between members carry each setting as an int32, in this order. A custom
+ * authenticator or authorisation service can't be compared, so members compare only whether one is set.
  */
 export const POLICY_SETTINGS = {
   authenticator: { what: 'authenticator', property: 'aeron.cluster.authenticator.supplier', names: AUTHENTICATORS },
@@ -36,7 +36,7 @@ export const POLICY_NAMES = Object.keys(POLICY_SETTINGS) as readonly (keyof Memb
 
 interface PolicyInfo {
   readonly hasAuthenticator: boolean;
-  /** A built-in name, or anything else for custom code. */
+  /** The name of a built-in authorisation service. Any other string means a custom one. */
   readonly authorisationName: string;
   readonly maxConcurrentSessions: number;
   readonly peerMaxSessions: number | undefined;

@@ -27,7 +27,7 @@ export const electionSettings = settingsTable(
       property: 'aeron.cluster.election.timeout',
       default: '1s',
       min: '1ms',
-      doc: 'Timeout for a candidate to collect votes, excluding time for disk syncs. It doubles after each expired ballot, up to eight times this value.',
+      doc: 'Timeout for a candidate to collect votes, excluding time for disk syncs. It doubles after each election that times out, up to eight times this value.',
     }),
     electionStatusIntervalNs: duration({
       property: 'aeron.cluster.election.status.interval',
@@ -88,25 +88,25 @@ export const operatingSettings = settingsTable(
       property: 'aeron.cluster.snapshot.log.bytes',
       isBasic: true,
       default: '0',
-      doc: 'Log growth since the last snapshot, in bytes, at which the leader takes a snapshot. 0: never. The default is 128m with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
+      doc: 'The leader takes a snapshot once the log has grown by this many bytes since the last one. 0: never. The default is 128m with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
     }),
     snapshotIntervalNs: duration({
       property: 'aeron.cluster.snapshot.interval',
       isBasic: true,
       default: '0',
-      doc: 'Age of the last snapshot at which the leader takes a new one, if the log has grown. 0: never. The default is one hour with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
+      doc: 'The leader takes a snapshot once the last one is this old, if the log has grown. 0: never. The default is one hour with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
     }),
     snapshotReplayTimeNs: duration({
       property: 'aeron.cluster.snapshot.replay.time',
       default: '0',
-      doc: 'Time spent applying the log since the last snapshot at which the leader takes a new one. The effective threshold is the maximum of this value and three times the duration of the last snapshot. Only Node services count. 0: never. The default is 4s with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
+      doc: 'The leader takes a snapshot once it has spent this much time applying the log since the last one. The effective threshold is the maximum of this value and three times the duration of the last snapshot. Only the time in Node.js services is measured. 0: never. The default is 4s with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
     }),
     retentionSnapshotCount: integer({
       property: 'aeron.cluster.retention.snapshots',
       isBasic: true,
       default: 0,
       min: 0,
-      doc: 'Number of snapshot sets to retain (a set is one snapshot of the consensus module and of each service). Older sets and the log before them are deleted once that many exist. Up to twice as many are retained while a member is catching up. 0: nothing is deleted. The default is 2 with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
+      doc: 'Number of snapshot sets to retain (a set is one snapshot of the consensus module and of each service). Once that many exist, older sets and the log before the oldest retained set are deleted. Up to twice as many are retained while a member is catching up. 0: nothing is deleted. The default is 2 with `serve`, and with `aeron-cluster node` if that process runs all services and they support snapshots.',
     }),
     retentionIntervalNs: duration({
       property: 'aeron.cluster.retention.interval',

@@ -26,7 +26,7 @@ export const sessionSettings = settingsTable(
     peerMaxSessions: integer({
       property: 'aeron.cluster.peer.max.sessions',
       min: 1,
-      doc: 'Maximum number of sessions per client key, or per address without keys. Default: the minimum of 90 and 90% of maxConcurrentSessions, or 100% for 127.0.0.1 and ::1.',
+      doc: 'Maximum number of sessions per client key, or per IP address if the cluster does not use keys. Default: the minimum of 90 and 90% of maxConcurrentSessions, or 100% for 127.0.0.1 and ::1.',
     }),
     sessionTimeoutNs: duration({
       property: 'aeron.cluster.session.timeout',
@@ -46,13 +46,13 @@ export const sessionSettings = settingsTable(
       property: 'aeron.cluster.ingress.fragment.limit',
       default: 250,
       min: 1,
-      doc: "Maximum number of ingress fragments per duty cycle. A fragmented message counts as two, and a batch of small messages as one. Java Aeron's default is 50.",
+      doc: "Maximum number of ingress fragments per duty cycle. A fragmented message counts as two fragments, and a batch of small messages as one. Java Aeron's default is 50.",
     }),
     logFragmentLimit: integer({
       property: 'aeron.cluster.log.fragment.limit',
       default: 1000,
       min: 1,
-      doc: "Maximum number of log fragments per duty cycle. A fragmented entry counts as two, and a batch of small entries as one. Java Aeron's default is 50.",
+      doc: "Maximum number of log fragments per duty cycle. A fragmented entry counts as two fragments, and a batch of small entries as one. Java Aeron's default is 50.",
     }),
     authenticatorSupplier: text({
       property: 'aeron.cluster.authenticator.supplier',
@@ -75,7 +75,7 @@ export const sessionSettings = settingsTable(
         'io.aeron.cluster.NanosecondClusterClock': 'NANOS',
       },
       default: 'MILLIS',
-      doc: "Unit of timestamps and timer deadlines. It must be the same on all members. In nanoseconds, the clock advances in steps of 256, and `cluster.timeExact` keeps the full precision of a Java leader's timestamps.",
+      doc: "Unit of timestamps and timer deadlines. It must be the same on all members. With NANOS, the clock advances in steps of 256 ns, and `cluster.timeExact` keeps the full precision of a Java leader's timestamps.",
     }),
     clusterClockSupplier: text({
       property: 'aeron.cluster.clock.supplier',

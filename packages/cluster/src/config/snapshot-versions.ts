@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Which versions of the user's code may load a snapshot. Only the writer knows whether older code can read its format,
- * so the writer declares that. Unlike `versions.ts`, no client needs this.
+ * Checks which versions of the user's service may load a snapshot. Only the version that writes a snapshot knows
+ * whether older versions can read it, so it declares a `minReaderVersion`. This file is separate from `versions.ts`
+ * because clients don't need it.
  */
 import { formatVersion } from '@aeron/codecs/internal';
 import {
@@ -15,7 +16,7 @@ import {
 import { directorySettings } from './directory-settings.ts';
 
 /**
- * Parses a version from the user's code, as `1.0.1` or as Java Aeron's number.
+ * Parses a version that the user's code declares: a string such as `1.0.1`, or Java Aeron's numeric form.
  *
  * @throws AeronError INVALID_ARGUMENT.
  */
@@ -40,7 +41,7 @@ interface SnapshotOwner {
 export interface SnapshotVersions {
   /** The version that wrote the snapshot. */
   readonly appVersion: number;
-  /** The oldest version that can read it. */
+  /** The oldest service version that can read the snapshot. */
   readonly minReaderVersion: number;
 }
 
@@ -50,9 +51,9 @@ export interface VersionRise extends SnapshotVersions {
   readonly logPosition: number;
 }
 
-/** The `logPosition` of a marker for the version that a release requires from its start, without any feature flag. */
+/** The `logPosition` of a version marker that applies from the start of a release, instead of from a feature flag. */
 export const BASELINE_POSITION = -1;
-/** The default of `aeron.cluster.app.version`. No release is older, so this version needs no marker. */
+/** The default of `aeron.cluster.app.version`. No release is older, so it needs no version marker in the log. */
 export const FIRST_VERSION = 1;
 
 /** The settings of a member that loads a snapshot. */
@@ -114,7 +115,7 @@ export function requireReadable(snapshot: SnapshotVersions, reader: SnapshotRead
   );
 }
 
-/** Throws CLUSTER_APP_VERSION if the log is too new, because this code would replay it with different results. */
+/** Throws CLUSTER_APP_VERSION if the log needs a newer service version, since a replay would give different results. */
 export function requireReplayable(rise: VersionRise, reader: SnapshotReader, logger: ComponentLogger): void {
   const { appVersion, acceptedSnapshotVersion = 0 } = reader;
   if (rise.minReaderVersion <= appVersion) {
@@ -130,7 +131,7 @@ export function requireReplayable(rise: VersionRise, reader: SnapshotReader, log
       joinMessages([
         withFields`the log requires a newer version of the service: ${details}. Start this member with version ${writerVersion} again.`,
         isBaseline
-          ? 'That version does not declare in minReaderVersion that the deployed version can replace it.'
+          ? 'The minReaderVersion of that version does not allow a rollback to the deployed version.'
           : 'If you still want to roll back, first disable the feature flag in that version and take two snapshots.',
         `If you have verified that the deployed service version produces the same results as the newer one, set aeron.cluster.accept.snapshot.version=${writerVersion} instead`,
       ]),
@@ -162,8 +163,9 @@ export function requireSnapshotOfReader(
 }
 
 /**
- * Rejects a marker of this service's own version when this service did not raise `minReaderVersion` before it. The same
- * build would have raised it, so this is another build with the same version setting.
+ * Rejects a version marker in the log that this service version wrote, but that the running service did not reproduce
+ * by raising its `minReaderVersion`. The same build would have raised it, so this must be a different build with the
+ * same version number.
  *
  * @throws AeronError CLUSTER_APP_VERSION.
  */
@@ -173,14 +175,15 @@ export function requireSameBuild(rise: VersionRise, reader: SnapshotReader): voi
     const details = withFields`appVersion=${formatVersion(appVersion)} logPosition=${rise.logPosition}`;
     throw new AeronError(
       'CLUSTER_APP_VERSION',
-      withFields`the deployed service is not the build that wrote the log under this version, because its minReaderVersion did not rise at the same entry: ${details}. Start the newer build again. In a rollback, also reset aeron.cluster.app.version`,
+      withFields`the deployed service is not the build that wrote the log under this version, because its minReaderVersion did not increase at the same log entry: ${details}. Start the newer build again. In a rollback, also reset aeron.cluster.app.version`,
     );
   }
 }
 
 /**
- * Rejects a rise of `minReaderVersion` that has no marker and is followed by entries of an older leader. That leader
- * ignored the feature flag, so this code would change the results that it acknowledged.
+ * Rejects an increase of `minReaderVersion` that has no version marker in the log, if the following entries come from a
+ * leader with an older version. That leader ignored the feature flag, so replaying its entries with this version would
+ * change results that clients already received.
  *
  * @throws AeronError CLUSTER_APP_VERSION.
  */

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The default receive buffers and windows of members and their clients. */
+/** The default socket receive buffer and receiver window lengths for cluster members and their clients. */
 import { type Platform, settableLimits } from '@aeron/core/internal';
 
 type Properties = Readonly<Record<string, string | undefined>>;
 type Sockets = Pick<Platform, 'datagrams' | 'host'>;
 
-/** The maximum receiver window. A larger window would not reduce how often a member syncs, reports and wakes up. */
+/** The maximum receiver window. A larger one would not reduce a member's disk syncs, position reports or wake-ups. */
 const MAX_WINDOW_LENGTH = 1024 ** 2;
-/** The receive buffer holds several windows, because several peers can each send a whole window concurrently. */
+/** The socket buffer holds several receiver windows, because several peers can each send a full window at once. */
 const MAX_RECEIVE_BUFFER_LENGTH = 4 * MAX_WINDOW_LENGTH;
 const DRIVER_WINDOW_LENGTH = 128 * 1024;
 /** Matches the settings and channel parameters with which a user sets the receive buffer or the window. */

@@ -32,7 +32,7 @@ export function incompatibleVersionText(
   const versions = withFields`found=${formatVersion(foundVersion)} own=${formatVersion(appVersion)}`;
   const advice =
     appVersionValidator === undefined
-      ? "The major versions must be equal, and an unset version is 0.0.1. Keep the major version of the cluster's data, or accept both versions with aeron.cluster.app.version.validator"
+      ? "The major versions must be equal, and an unset version is 0.0.1. Deploy the major version that wrote the cluster's data, or accept both versions with aeron.cluster.app.version.validator"
       : 'Deploy a version that aeron.cluster.app.version.validator accepts, or change that validator';
   return withFields`an incompatible app version (aeron.cluster.app.version): ${versions}. ${advice}`;
 }
@@ -53,7 +53,7 @@ export function isSameMinor(one: number, other: number): boolean {
   return one >> 8 === other >> 8;
 }
 
-/** Adds `validator` to the settings or, if it is undefined, the validator from the configured module. */
+/** Returns the settings with `appVersionValidator` set. Without `validator`, it loads the configured module, if any. */
 export async function withAppVersionValidator<
   Config extends { readonly appVersionValidatorModule?: string | undefined },
 >(config: Config, validator: AppVersionValidator | undefined): Promise<Config> {
@@ -74,7 +74,7 @@ export const CLUSTER_PROTOCOL_VERSION = (0 << 16) | (3 << 8) | 0;
 
 /**
  * Version of the messages between members: canvass, votes and log positions (1.0.1). The messages are the same as in
- * Java Aeron, whose version is 1.0.0. The patch level 1 indicates that the sender stores a term before it reports
- * positions in that term.
+ * Java Aeron, whose version is 1.0.0. Patch version 1 means that the sender persists a leadership term before it
+ * reports log positions in that term.
  */
 export const MEMBER_PROTOCOL_VERSION = (1 << 16) | (0 << 8) | 1;

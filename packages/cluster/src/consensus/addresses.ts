@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The configuration as a member stores it, with the addresses of the members. See
+ * The cluster configuration that each member stores, including the members' addresses. See
  * docs/internals/consensus.md#membership-changes.
  *
- * No quorum depends on an address, so a member can move to another address without a leader. If two addresses of a
- * member conflict, the one with the higher move count wins.
+ * Addresses don't affect the quorum, so a member can change its address even when there is no leader. If two addresses
+ * of a member conflict, the one with the higher `moveCount` wins.
  */
 import { type ClusterMember, formatEndpoints, memberFromEndpoints } from '../config/cluster-members.ts';
 import { type Configuration, type ConfiguredMember, initialConfiguration } from './configuration.ts';
 import { NULL_VALUE } from './messages.ts';
 
 export interface ListedMember extends ConfiguredMember {
-  /** As in `aeron.cluster.member.endpoints`. */
+  /** The member's endpoints, in the format of `aeron.cluster.member.endpoints`. */
   readonly endpoints: string;
   readonly moveCount: number;
 }
@@ -43,9 +43,9 @@ export function findByEndpoint(members: readonly ListedMember[], { consensusEndp
  * Returns `base`, updated with the addresses that are newer in `other`. If two addresses have the same move count, a
  * tie-break makes all members choose the same address.
  *
- * A member moves either by starting at a new address, or because an operator asks the leader to move it. The second
- * kind is part of a membership change, and must be dropped if that change is rolled back. So if the two configurations
- * come from different changes, only the address of `ownerId` is taken from `other`.
+ * A member moves either by starting at a new address, or because an operator asks the leader to move it. An operator's
+ * move is part of a membership change, and must be dropped if that change is rolled back. So if the two configurations
+ * come from different membership changes, only the address of `ownerId` is taken from `other`.
  *
  * @param ownerId the member that stored `other`.
  */

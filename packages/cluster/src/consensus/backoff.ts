@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A member's recent failures and the speed of its disk, which decide how long it waits in an election. */
+/** Computes a member's election timeouts and backoff from its recent failures and its disk sync latency. */
 import type { ConsensusSettings } from './member-setup.ts';
 
 export const MAX_BALLOT_DOUBLINGS = 3;
 const MAX_PAUSE_DOUBLINGS = 16;
-/** After a leader fails, that member has the lowest priority for leadership for this many heartbeat timeouts. */
+/** A member that failed as leader has the lowest election priority for this many heartbeat timeouts. */
 const DEGRADED_TIMEOUTS = 6;
 /**
  * If a recently failed leader gets leadership back, it stays leader for this many heartbeat timeouts, even if it is
  * slow.
  */
 const LAST_RESORT_TIMEOUTS = 60;
-/** The maximum number of consecutive syncs in one election step, such as closing the log. */
+/** The maximum number of consecutive disk syncs in one election step, such as the step that closes the log. */
 const SYNCS_PER_STEP = 4;
 
-/** The maximum duration of a ballot. A member that lost its stored vote with its disk relies on this bound. */
+/** The maximum duration of a ballot (a round of voting). A member that lost its stored vote relies on this bound. */
 export function ballotLimitMs(
   settings: Pick<ConsensusSettings, 'electionTimeoutMs' | 'leaderHeartbeatTimeoutMs'>,
 ): number {
@@ -44,7 +44,7 @@ export class ElectionBackoff {
     return Math.min(SYNCS_PER_STEP * this.#syncMs, this.#settings.leaderHeartbeatTimeoutMs);
   }
 
-  /** The election timeout. It doubles with each expired ballot except the first, which is usually a split vote. */
+  /** The election timeout. It doubles each time a ballot times out, except the first time (usually a split vote). */
   get electionTimeoutMs(): number {
     const doublings = Math.min(Math.max(this.#expiredBallotCount - 1, 0), MAX_BALLOT_DOUBLINGS);
     return this.#settings.electionTimeoutMs * 2 ** doublings;

@@ -67,18 +67,18 @@ function compareChanges(
   const { committedTermId, configuration, memberId } = local;
   const isLater = received.changeTermId > configuration.changeTermId;
   const isFinal = configuration.changeTermId < committedTermId;
-  // Member ids are never reused, so a sender with a lower next id has lost a committed change.
+  // Member ids are never reused, so a sender with a lower `nextMemberId` is missing a committed membership change.
   if (isFinal && received.nextMemberId < configuration.nextMemberId) {
     return 'keep';
   }
-  // A sole voter makes every membership change itself, so an unknown later change means that its disk reverted to an
+  // A sole voter makes every membership change itself. If it receives a newer one, its disk must have reverted to an
   // older state. Its term ids may still be higher, because it has won elections alone since then.
   if (isFinal && isLater && votersOf(configuration, memberId).otherIds.length === 0) {
     return 'fork';
   }
-  // This member committed an entry in a term after the sender's change, so it normally keeps its configuration. But if
-  // that change is newer and committed, this member must have lost the change, because its disk reverted to an older
-  // state.
+  // This member committed an entry in a term after the sender's membership change, so it normally keeps its own
+  // configuration. But if the sender's change is newer and committed, this member's disk must have reverted to an older
+  // state and lost that change.
   if (isFinal && received.changeTermId < committedTermId) {
     return isLater && isCommitted ? 'fork' : 'keep';
   }

@@ -20,10 +20,10 @@ export interface ConflictingSuffix {
 }
 
 export type LogDifference =
-  /** The log ends within the leader's own term: there is nothing to correct. */
+  /** The member's log ends within the leader's current term, so there is nothing to correct. */
   | { readonly type: 'none' }
   | ConflictingSuffix
-  /** The rest of the last term is missing. */
+  /** The member is missing the entries from the end of its log to the end of its last term. */
   | { readonly type: 'missingEntries'; readonly stopPosition: number }
   /**
    * The log is complete up to the start of `term`, which is missing. That term ends at `stopPosition`, which is -1 if
@@ -47,8 +47,8 @@ export function compareWithLeader(
   }
   const nextTerm = terms.next(logLeadershipTermId);
   const commonEnd = nextTerm?.termBaseLogPosition ?? appendPosition;
-  // The message shows only that the leader has no terms between the two that it names. It implies nothing about the
-  // member's terms outside that range.
+  // The leader's message names two consecutive terms of its log. It says nothing about the member's terms outside that
+  // range.
   if (terms.lastTermId >= nextLeadershipTermId || haveDifferentStarts(terms, leader)) {
     return UNKNOWN;
   }
@@ -66,7 +66,7 @@ export function compareWithLeader(
   return { type: 'missingEntries', stopPosition: nextTermBaseLogPosition };
 }
 
-/** Whether the logs start at different positions. No conflict: installing a snapshot drops the earlier terms. */
+/** Whether the logs start at different positions. That is not a conflict, as installing a snapshot drops old terms. */
 function haveDifferentStarts(
   terms: ReadonlyLogTerms,
   { logLeadershipTermId, nextTermBaseLogPosition }: NewLeadershipTerm,

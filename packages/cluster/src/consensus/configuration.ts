@@ -3,7 +3,7 @@
  * The members of a cluster, and which of them vote. See docs/internals/consensus.md#membership-changes.
  *
  * Each member keeps one configuration, and replaces it with any newer one that it receives. Members take part in each
- * other's elections and logs only while their configurations come from the same change.
+ * other's elections and logs only while their configurations come from the same membership change.
  */
 import { NULL_VALUE } from './messages.ts';
 import { quorumSize } from './quorum.ts';
@@ -27,8 +27,8 @@ export interface Configuration<Entry extends ConfiguredMember = ConfiguredMember
   /** The latest term whose leader is known to have used this configuration. */
   readonly termId: number;
   /**
-   * The leadership term that was ended by the membership change that created this configuration, or -1 for the initial
-   * members. Configurations with the same `changeTermId` have the same member ids and roles.
+   * Identifies the membership change that created this configuration, by the leadership term that the change ended. It
+   * is -1 for the initial members. Configurations with the same `changeTermId` have the same member ids and roles.
    */
   readonly changeTermId: number;
   /** The id for the next new member. All lower ids have been used. */
@@ -42,7 +42,7 @@ export function initialConfiguration<Entry extends ConfiguredMember>(members: re
   return { termId: NULL_VALUE, changeTermId: NULL_VALUE, nextMemberId, members };
 }
 
-/** Whether `other` supersedes `current`. The later term wins, so a later leader can roll back a change. */
+/** Whether `other` supersedes `current`. The later term wins, so a new leader can roll back a membership change. */
 export function replaces(other: Configuration, current: Configuration): boolean {
   return (
     other.changeTermId !== current.changeTermId &&

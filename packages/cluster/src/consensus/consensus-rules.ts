@@ -47,7 +47,7 @@ export interface ConsensusView {
   readonly recordedPosition: number;
   /** End of the leader's log, as last reported; undefined without a leader. */
   readonly leaderPosition: number | undefined;
-  /** Position up to which the module may read the log, as a follower and in a replay. */
+  /** The position up to which the consensus module may read the log, as a follower or during a replay. */
   readonly pollLimit: number;
   /** Whether clients' requests, timers and service messages may be appended to the log. */
   readonly isAppending: boolean;
@@ -58,16 +58,17 @@ export interface ConsensusView {
   readonly isConfigurationCommitted: boolean;
   /** On a leader: the followers that are in recent contact and have caught up. */
   readonly inSyncFollowerIds: readonly number[];
-  /** On a leader: the recorded position of the slowest voter on the live log, or Infinity if there is none. */
+  /**
+   * On a leader: the lowest recorded position of the voters that have joined and caught up, or Infinity if none has.
+   */
   readonly slowestVoterPosition: number;
   /**
-   * On a leader: the disk levels of the voters in `inSyncFollowerIds`, and of active voters that are lagging and low on
-   * disk space.
+   * On a leader: the disk space levels of the in-sync voters, and of active voters that lag and are low on disk space.
    */
   readonly followerDisks: readonly MemberDisk[];
   /** How long this member has been leader or follower; 0 during an election. */
   readonly settledMs: number;
-  /** The time of the last contact with another member, on the clock of `step`. */
+  /** The time of the last contact with another member, on the same clock as the `nowMs` argument of `step`. */
   lastContactMs(memberId: number): number;
   /** Applies one input. @returns the effects, which are valid until the next step. */
   step(nowMs: number, input: Input): readonly Effect[];
@@ -177,7 +178,7 @@ export class ConsensusRules implements ConsensusView {
   get isConfigurationCommitted(): boolean {
     const { configuration, electionState, log } = this.#member;
     const { lastBasePosition, lastTermId } = log.terms;
-    // A membership change ends a term, and carries that term's id. The change is committed only when an entry of a
+    // A membership change ends a term, and is identified by that term's id. It is committed only when an entry of a
     // later term is committed.
     const hasTerm = configuration.termId === lastTermId && configuration.changeTermId < lastTermId;
     return electionState === 'CLOSED' && hasTerm && log.quorumPosition > lastBasePosition;
@@ -228,8 +229,7 @@ export class ConsensusRules implements ConsensusView {
       const rules = rulesOf(member);
       rules.enter?.(member);
       if (member.stateCount === stateCount && this.#progress !== undefined) {
-        // Redeliver the last progress report, because the adapter sends it only once and the old state may have ignored
-        // it.
+        // Redeliver the last progress report, because it is sent only once and the previous state may have ignored it.
         rules.logProgress?.(member, this.#progress);
       }
     }
@@ -312,7 +312,7 @@ function violatedInvariant(member: Member): string | undefined {
     return 'every term starts within the log';
   }
   if (!(log.terms.lastTermId <= votes.latestTermId)) {
-    return 'the next candidacy is after all terms of the log';
+    return 'the next candidate term is higher than all terms in the log';
   }
   if (log.isClosing && electionState !== 'INIT') {
     return 'a member takes no part in an election while its log closes';
@@ -347,7 +347,7 @@ function leaderViolation(member: Member, { termBaseLogPosition }: Leader): strin
 
 function followerViolation({ electionState, log, votes }: Member, { leader }: Follower): string | undefined {
   if (!(leader.leadershipTermId >= votes.bindingTermId)) {
-    return 'a follower honours its binding vote';
+    return 'a follower never follows a leader that its vote has fenced';
   }
   const isInOrder =
     electionState === 'FOLLOWER_LOG_REPLICATION'
@@ -355,5 +355,5 @@ function followerViolation({ electionState, log, votes }: Member, { leader }: Fo
       : log.terms.lastTermId === leader.leadershipTermId;
   return isInOrder
     ? undefined
-    : 'a follower stores the term of its leader after all earlier entries, and before it joins';
+    : 'a follower stores the term of its leader only after all earlier entries, and before it joins the live log';
 }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The disk space levels of a member and of the cluster. See docs/internals/recovery.md#low-disk-space. */
+/**
+ * The disk space levels (OK, low, exhausted) of a member and of the cluster. See
+ * docs/internals/recovery.md#low-disk-space.
+ */
 
 export const DISK_OK = 0;
 /** The free space is below the disk reserve, so stored data must not grow. */
@@ -10,8 +13,8 @@ export const DISK_EXHAUSTED = 2;
 export type DiskLevel = typeof DISK_OK | typeof DISK_LOW | typeof DISK_EXHAUSTED;
 
 /**
- * The timer ids under which disk levels are written to the log, so that Java members and tools can read the entries.
- * Only typed services receive these timer events.
+ * The reserved timer id for each disk level. Levels are written to the log as timer events, so that Java members and
+ * tools can read the entries. Only typed services receive these events.
  */
 export const DISK_LEVEL_TIMER_IDS: readonly [number, number, number] = [-100, -101, -102];
 
@@ -35,7 +38,7 @@ export function diskLevelOf(usableBytes: number, reserveBytes: number, previous:
 }
 
 /**
- * Returns the cluster's disk level: the worst level within the majority of voters that has the most free space.
+ * Returns the cluster's disk level: the best level that a majority of voters reaches.
  *
  * @param disks the levels of the voters that are recording the log. Voters that are down or lagging are omitted.
  * @returns undefined if these voters are not a majority.

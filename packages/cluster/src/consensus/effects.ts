@@ -2,9 +2,9 @@
 /**
  * The effects: all actions that the consensus rules can request. The adapter executes the effects of a step in order.
  *
- * An effect marked "synced to disk" is on disk before the adapter starts the next effect, because later messages give
- * guarantees that rely on it. If a synced effect fails, the adapter must stop the member, because its disk may no
- * longer match those guarantees.
+ * An effect marked "synced to disk" is on disk before the adapter starts the next effect, because later messages, such
+ * as votes, rely on the stored state. If a synced effect fails, the adapter must stop the member, because that state
+ * may be missing from its disk.
  *
  * The adapter only starts an effect marked "log operation" (see inputs.ts), and reports its completion as an input. Log
  * operations have no built-in timeout: the consensus rules track the timeout, and cancel an operation with `closeLog`.
@@ -33,8 +33,8 @@ export interface StoreCandidateTerm {
 }
 
 /**
- * Synced to disk. Adds an open term to recording.log, and closes the previous term at `termBaseLogPosition`. Terms that
- * the log skipped are filled in as empty terms, for the sake of other tools.
+ * Synced to disk. Adds an open term to recording.log, and closes the previous term at `termBaseLogPosition`. Term ids
+ * that the log skipped are stored as empty terms, because other tools expect no gaps.
  *
  * If the log has no recording yet, the adapter may delay storing the first term until the recording exists. It must
  * store the term before it reports `logJoined` or any progress. The delay is safe, because the log is empty until then.
@@ -43,11 +43,13 @@ export interface StoreTerm {
   readonly type: 'storeTerm';
   readonly leadershipTermId: number;
   readonly termBaseLogPosition: number;
-  /** The configuration to store with the term. Set if the member leads or follows in this term. */
+  /**
+   * The configuration to store with the term. It is set if this is the term in which the member now leads or follows.
+   */
   readonly configuration?: Configuration;
 }
 
-/** Synced to disk. Replaces the configuration. The member then talks only to members with the same one. */
+/** Synced to disk. Replaces the configuration. The member then talks only to peers with the same configuration. */
 export interface StoreConfiguration {
   readonly type: 'storeConfiguration';
   readonly configuration: Configuration;
@@ -59,7 +61,7 @@ export interface StoreConfiguration {
  * service messages).
  *
  * Then, if `truncatePosition` is not -1, it truncates the recording there and removes the terms after `truncateTermId`
- * from recording.log. This part is synced. Completes with `logClosed`.
+ * from recording.log. The truncation is synced to disk. Completes with `logClosed`.
  */
 export interface CloseLog {
   readonly type: 'closeLog';
@@ -78,8 +80,8 @@ export interface OpenLogPublication {
 }
 
 /**
- * Log operation. Extends the local recording from the leader's archive, from its end to `stopPosition`. Completes with
- * `replicationEnded`.
+ * Log operation. Copies the log from the leader's archive, from the end of the local recording to `stopPosition`.
+ * Completes with `replicationEnded`.
  */
 export interface ReplicateLog {
   readonly type: 'replicateLog';
@@ -89,8 +91,8 @@ export interface ReplicateLog {
 }
 
 /**
- * Log operation. Lets module and services apply the local recording from `position` to `stopPosition`. Completes with
- * `replayEnded`.
+ * Log operation. The consensus module and the services apply the local recording from `position` to `stopPosition`.
+ * Completes with `replayEnded`.
  */
 export interface ReplayLog {
   readonly type: 'replayLog';
@@ -110,8 +112,8 @@ export interface JoinLogAsLeader {
 }
 
 /**
- * Log operation. Subscribes to the leader's log by its session id, extends the recording, and lets module and services
- * read from `position`. The image must begin exactly at that position.
+ * Log operation. Subscribes to the leader's log by its session id, extends the recording, and lets the consensus module
+ * and the services read from `position`. The image must begin exactly at that position.
  *
  * Without `isCatchup`, the subscription's destination is the live log. With `isCatchup`, the destination is the
  * catch-up endpoint, which the adapter first reports with `catchupEndpointReady`; `addLiveLog` adds the live log later.
@@ -138,12 +140,12 @@ export interface AppendTermEvent {
   readonly termBaseLogPosition: number;
 }
 
-/** Adds the live log's destination to the subscription that catches up. */
+/** Adds the live log as a second destination to the log subscription of a follower that is catching up. */
 export interface AddLiveLog {
   readonly type: 'addLiveLog';
 }
 
-/** Removes the catch-up destination; the live log replaces it. */
+/** Removes the catch-up destination from the log subscription, which then receives only the live log. */
 export interface RemoveCatchup {
   readonly type: 'removeCatchup';
 }
@@ -165,8 +167,8 @@ export interface StopCatchupReplay {
 }
 
 /**
- * The member leads or follows. The adapter opens ingress; a leader prepares its sessions and timers, sets the control
- * toggle to NEUTRAL, and from now on accepts clients.
+ * The election is over, and the member is now the leader or a follower. The adapter opens ingress. A leader also
+ * prepares its sessions and timers, sets the control toggle to NEUTRAL, and starts to accept clients.
  */
 export interface ElectionCompleted {
   readonly type: 'electionCompleted';
@@ -177,7 +179,7 @@ export interface ElectionCompleted {
   readonly isStartup: boolean;
 }
 
-/** Updates the counters and the event log. */
+/** The election state changed. The adapter updates the counters and the event log. */
 export interface ElectionStateChanged {
   readonly type: 'electionStateChanged';
   readonly from: ElectionState;
@@ -185,7 +187,7 @@ export interface ElectionStateChanged {
   readonly reason: MessageText;
 }
 
-/** The member abandons its leader or steps down. This is reported in the error log and the event log. */
+/** The member stops following its leader, or steps down as leader. The error log and the event log report this. */
 export interface ElectionStarted {
   readonly type: 'electionStarted';
   /** Whether the election is part of a leadership transfer, and so needs no warning. */
@@ -193,7 +195,7 @@ export interface ElectionStarted {
   readonly reason: MessageText;
 }
 
-/** Updates the counters and the event log. */
+/** The state of the consensus module changed. The adapter updates the counters and the event log. */
 export interface ModuleStateChanged {
   readonly type: 'moduleStateChanged';
   readonly from: ModuleState;
@@ -213,8 +215,8 @@ export interface AppendClusterAction {
 }
 
 /**
- * All services have written their snapshots: write the module's own, verify the set and add it to recording.log.
- * Completes with `snapshotEnded`.
+ * Writes the consensus module's snapshot, after all services have written theirs. It then verifies all these snapshots
+ * and adds them to recording.log. Completes with `snapshotEnded`.
  */
 export interface TakeSnapshot {
   readonly type: 'takeSnapshot';
@@ -225,7 +227,7 @@ export interface TakeSnapshot {
   readonly snapshotRecordingIds: readonly number[];
 }
 
-/** A service failed to take its snapshot, so the member takes none. The service reported the cause. */
+/** A service failed to take its snapshot, so the member skips this snapshot. The service has reported the cause. */
 export interface SnapshotFailed {
   readonly type: 'snapshotFailed';
   /** Whether the snapshot was taken for a shutdown. */
@@ -253,7 +255,7 @@ export interface Terminate {
   readonly logPosition: number;
 }
 
-/** A requested leadership transfer or membership change will not happen. If the member leads, it resumes appending. */
+/** A requested leadership transfer or membership change failed. If the member is still leader, it resumes appending. */
 export interface LeadershipTransferFailed {
   readonly type: 'leadershipTransferFailed';
   readonly reason: MessageText;
@@ -265,12 +267,12 @@ export interface LeadershipTransferFailed {
  */
 export interface TruncationRejected {
   readonly type: 'truncationRefused';
-  /** The leader's log diverges from this position on. */
+  /** The position from which the leader's log differs from this member's log. */
   readonly commonPosition: number;
   readonly reason: MessageText;
 }
 
-/** The quorum position of the voters still in contact is below the commit position, so commits wait for a catch-up. */
+/** The reachable voters' quorum position is below the commit position, so commits wait until a follower catches up. */
 export interface QuorumLagging {
   readonly type: 'quorumLagging';
   readonly commitPosition: number;

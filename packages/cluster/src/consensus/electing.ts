@@ -47,7 +47,7 @@ export const CANVASS: StateRules = {
   tick: (member) => {
     canvass(member);
     if (!member.isPaused && canCampaign(member)) {
-      member.enter('NOMINATE', 'has a log that is recent enough to lead');
+      member.enter('NOMINATE', 'its log is recent enough to become leader');
     }
   },
 };
@@ -90,8 +90,8 @@ export const CANDIDATE_BALLOT: StateRules = {
 
 export const FOLLOWER_BALLOT: StateRules = {
   ...canvassRules,
-  // Voting ends any failure backoff, during which a member follows no leader. The next leader needs its voters to
-  // follow, and the failures may have been the last leader's fault.
+  // A member that backs off after failures follows no leader. Voting ends the backoff, because the next leader needs
+  // its voters as followers, and because the previous leader may have caused the failures.
   enter: (member) => member.backoff.endPause(),
   tick: (member) => {
     if (member.hasBeenInStateFor(member.backoff.ballotTimeoutMs)) {
@@ -104,8 +104,9 @@ export const FOLLOWER_BALLOT: StateRules = {
 /**
  * Returns how long a member waits before it campaigns. Candidates are staggered to avoid split votes: the newest log
  * goes first, and the lowest id breaks a tie. The first candidate waits only for the other members' positions. Each
- * further candidate waits for the duration of two more disk syncs, because a candidate syncs its own vote before it
- * requests votes. With Java members, or after an expired ballot, the first candidate also waits a random time.
+ * further candidate waits two disk sync times longer than the one before it, because a candidate syncs its own vote
+ * before it requests votes. With Java members, or after an expired ballot, the first candidate also waits a random
+ * time.
  */
 function nominationDelayMs({ asElector, backoff, log, memberId, peers, settings }: Member): number {
   const competitors = peers.voters.filter(
@@ -149,8 +150,8 @@ function onCanvassPosition(member: Member, message: CanvassPosition): void {
 
 /**
  * Whether the member may campaign now. It campaigns immediately if all members would vote for it. Otherwise it waits
- * for the unreachable members, because they may have a leader or a newer log. The wait lasts `firstCanvassMs` after a
- * start, and the leader timeout in later elections.
+ * for the unreachable members, because they may have a leader or a newer log. The wait lasts `firstCanvassMs` in the
+ * first election after startup, and one leader heartbeat timeout in later elections.
  */
 function canCampaign(member: Member): boolean {
   const { asElector, detector, log, nowMs, peers } = member;
@@ -191,9 +192,9 @@ function wouldVote({ backoff, log, nowMs, settings }: Member, peer: Peer): boole
 }
 
 /**
- * Whether the member may vote for a log that ends at `end`. A member that has lost data can't compare against its own
- * log, so it votes only for a log that is at least as new as the logs of all other voters. A log that ends before a
- * committed position is corrupt, and gets no vote whatever its term.
+ * Whether the member may vote for a candidate whose log ends at `end`. A member that has lost data can't rely on its
+ * own log, so it requires the candidate's log to be at least as new as the logs of all other voters. A log that ends
+ * before a committed position is corrupt, and gets no vote regardless of its term.
  */
 function canVoteFor({ isRejoining, log, peers }: Member, end: LogEnd): boolean {
   const isUpToDate = (other: LogEnd | undefined): boolean => other !== undefined && compareLogs(other, end) <= 0;
@@ -240,8 +241,8 @@ function onVote(member: Member, message: Vote): void {
 }
 
 /**
- * Grants one vote per term. A candidate whose log is behind this one gets no vote, because it may be missing committed
- * entries.
+ * Grants at most one vote per term. A candidate whose log is behind this member's log gets no vote, because it may be
+ * missing committed entries.
  */
 function onRequestVote(member: Member, request: RequestVote): void {
   const { candidateMemberId, candidateTermId } = request;
@@ -265,7 +266,8 @@ function onRequestVote(member: Member, request: RequestVote): void {
   }
 }
 
-// Handles NewLeadershipTerm without a leader: decides whether to follow, and how the log must change first.
+// Handles NewLeadershipTerm during an election. Decides whether to follow the sender, and whether the local log must
+// first be truncated or extended.
 
 function acceptLeader(member: Member, message: NewLeadershipTerm): void {
   const { leadershipTermId, leaderMemberId } = message;
@@ -283,7 +285,10 @@ function acceptLeader(member: Member, message: NewLeadershipTerm): void {
   switch (difference.type) {
     case 'unknown':
       if (member.electionState !== 'CANVASS') {
-        member.enter('CANVASS', `member ${leaderMemberId} is leader, but its message is for another log`);
+        member.enter(
+          'CANVASS',
+          `member ${leaderMemberId} is leader, but its message does not refer to the last term of this member`,
+        );
       }
       break;
     case 'conflictingSuffix':
@@ -303,7 +308,8 @@ function acceptLeader(member: Member, message: NewLeadershipTerm): void {
       break;
     case 'none':
       if (member.configuration.termId < leadershipTermId) {
-        // The term was installed with a snapshot, so the configuration does not record it yet.
+        // The term was added to the log when a snapshot was installed, so the stored configuration has an older term
+        // id.
         member.storeConfiguration({ ...member.configuration, termId: leadershipTermId });
       }
       member.follow(new Follower(message));
@@ -312,16 +318,17 @@ function acceptLeader(member: Member, message: NewLeadershipTerm): void {
 }
 
 /**
- * The earliest term in which the member may follow a leader. A member's vote for itself restricts this only while the
- * ballot lasts.
+ * The earliest term in which the member may follow a leader. A vote for another member raises this term permanently. A
+ * vote for itself raises it only until the ballot ends.
  */
 function earliestTerm({ electionState, log, votes }: Member): number {
   return Math.max(log.terms.lastTermId, electionState === 'CANDIDATE_BALLOT' ? votes.termId : votes.bindingTermId);
 }
 
 /**
- * Rejects a leader whose term is older than this member's binding vote, and forces a new election. A negative vote with
- * the later term makes the leader step down. A Java leader reacts only to a candidate, so the member campaigns.
+ * Rejects a leader whose term is older than a term in which this member has voted, and forces a new election. The
+ * member sends a negative vote with the later term, which makes the leader step down. A Java leader steps down only for
+ * a candidate, so in that case the member campaigns.
  */
 function rejectLeader(member: Member, leaderMemberId: number): void {
   const { log, memberId, peers, settings } = member;

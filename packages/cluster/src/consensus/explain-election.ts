@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Explains what a member waits for while it neither leads nor follows. The cause comes from persistent conditions, such
- * as an unreachable member, because each retry of an election resets the election state. See
- * docs/internals/recovery.md#root-cause-reporting.
+ * Explains what a member waits for while it neither leads nor follows. The explanation is based on persistent
+ * conditions, such as an unreachable member. The election state is unsuitable for that, because each retry of an
+ * election resets it. See docs/internals/recovery.md#root-cause-reporting.
  */
 import { type MessageText, withFields } from '@aeron/core/internal';
 import type { Voters } from './configuration.ts';
@@ -23,14 +23,14 @@ export interface ElectionInfo {
   readonly rejoiningIds: readonly number[];
   /** Why this member recently rejected a peer's messages, if it did. */
   readonly rejection: MessageText | undefined;
-  /** An error that this member found in its addresses. */
+  /** The misconfiguration that this member detected in its addresses, if any. */
   readonly addressError: MessageText | undefined;
-  /** Whether this member has led or followed since its start. If so, its own settings and addresses work. */
+  /** Whether this member has been leader or follower since startup. If so, its settings and addresses are correct. */
   readonly hasServed: boolean;
 }
 
 export interface ElectionWait {
-  /** `WAITING` means that there is a leader, and the current step has its own timeout. */
+  /** `WAITING` means that a leader exists. The member waits for a step of the election that has a timeout. */
   readonly code:
     | 'CLUSTER_PEER_REJECTED'
     | 'ADDRESS_MISCONFIGURED'
@@ -44,7 +44,7 @@ export interface ElectionWait {
 const UNREACHABLE_CAUSES =
   'The unreachable members may be down or partitioned, or may follow a leader that this member cannot reach';
 
-/** What a member with a leader waits for in each state. The states without a leader are undefined. */
+/** What the member waits for in each election state. The value is undefined for the states that have no leader. */
 const WAIT_DESCRIPTIONS: Readonly<Record<ElectionInfo['electionState'], string | undefined>> = {
   INIT: 'its archive and its services to close the log',
   CANVASS: undefined,
@@ -86,7 +86,7 @@ export function explainElection(info: ElectionInfo): ElectionWait {
   if (rejection === undefined || wait.code === 'NO_LEADER') {
     return wait;
   }
-  // The rejected peer may not be a member at all, so the message also names the members whose votes are missing.
+  // The rejected peer may not belong to the cluster, so the message also lists the members whose votes are missing.
   const text = withFields`it has no votes from some members (memberIds=${unreachableIds}), and ${rejection}`;
   return { code: 'CLUSTER_PEER_REJECTED', text };
 }
@@ -110,11 +110,11 @@ function explainMissingVotes({ appointedLeaderId, rejoiningIds, unreachableIds, 
     return unreachableIds.length > 0
       ? {
           code: 'WAITING_FOR_MEMBERS',
-          text: withFields`${waitText}. Those members may hold committed entries, and the reachable members form a majority only by counting ${rejoiningText}`,
+          text: withFields`${waitText}. Those members may hold committed entries. The reachable members are not a majority without the ${rejoiningText}`,
         }
       : {
           code: 'NO_LEADER',
-          text: withFields`the election is waiting for ${rejoiningText}. See their log output for what they need`,
+          text: withFields`the election is waiting for ${rejoiningText}. Check the log output of those members for the cause`,
         };
   }
   const causes =

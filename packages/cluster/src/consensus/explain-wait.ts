@@ -16,16 +16,16 @@ export interface WaitInfo {
   readonly voters: Voters;
   /** The replies to the last recovery probe. */
   readonly probeReplies: readonly LogStateReport[];
-  /** The `planStart` rule that made the last decision. */
+  /** The rule of `planStart` that produced the most recent startup decision. */
   readonly row: StartRule | undefined;
   readonly repairCause: RepairCause | undefined;
-  /** Identifies the backup, if the member was restored and has not started its incarnation yet. */
+  /** The id of the backup from which the member was restored. It is set only until the new incarnation starts. */
   readonly sourceId: number | undefined;
-  /** Whether there was contact with a leader, which has all committed entries, during the last probes. */
+  /** Whether a leader was in contact during the last recovery probes. A leader has all committed entries. */
   readonly hasLeader: boolean;
   /** Why this member rejected a peer's messages during the last probe, if it did. */
   readonly rejection?: MessageText | undefined;
-  /** An error that this member found in its addresses. */
+  /** The misconfiguration that this member detected in its addresses, if any. */
   readonly addressError?: MessageText | undefined;
 }
 
@@ -87,8 +87,9 @@ export function explainWait(info: WaitInfo): Wait {
 }
 
 /**
- * Whether a majority has provably lost its disks, regardless of the unreachable members. Empty disks alone could be a
- * new cluster. But once a term has started, a majority must have stored the incarnation id.
+ * Whether it is certain that a majority has lost its data, whatever the unreachable members hold. Empty directories
+ * alone could mean a new cluster. But if a reply shows that a term has started, a majority once stored the incarnation
+ * id.
  */
 function isLossProven({ probeReplies, voters }: WaitInfo): boolean {
   const emptyCount = 1 + idsOf(probeReplies, (disk) => disk.incarnationId === NO_INCARNATION).length;
@@ -101,7 +102,7 @@ function explainRestore({ probeReplies, sourceId, voters }: WaitInfo, unreachabl
   if (voters.ids.length - otherIds.length < voters.quorum) {
     return {
       code: 'RESTORE_MISMATCH',
-      text: withFields`this member was restored, but too many voters are running without having been restored from the same backup:${others}`,
+      text: withFields`this member was restored, but too many of the running voters were not restored from the same backup:${others}`,
     };
   }
   const details = withFields`memberIds=${unreachableIds.length > 0 ? unreachableIds : voters.otherIds}${others}`;

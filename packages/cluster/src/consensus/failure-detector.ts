@@ -8,7 +8,7 @@ import type { Peers } from './peers.ts';
 
 const TIMEOUT_PER_DELAY = 3;
 const DELAY_WINDOW_MS = 20_000;
-/** A delay longer than this many timeouts is treated as an outage, not as load, and is ignored. */
+/** A delay longer than this multiple of the timeout indicates an outage, not load, so it does not raise the timeout. */
 const OUTAGE_TIMEOUTS = 2;
 
 export class FailureDetector {
@@ -16,7 +16,7 @@ export class FailureDetector {
   readonly #peers: Peers;
   #lastContactMs = Number.NEGATIVE_INFINITY;
   #contactTermId: number | undefined;
-  /** The maximum delay in the current `DELAY_WINDOW_MS` window. `#earlierDelayMs` is that of the previous window. */
+  /** The maximum delays in the current and the previous window. Each window lasts `DELAY_WINDOW_MS`. */
   #delayMs = 0;
   #earlierDelayMs = 0;
   #periodStartMs = Number.NEGATIVE_INFINITY;

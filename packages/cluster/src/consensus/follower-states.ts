@@ -128,7 +128,7 @@ export const FOLLOWER_LOG_INIT: StateRules = {
 export const FOLLOWER_LOG_AWAIT: StateRules = {
   ...following,
   logJoined: (member) => member.enter('FOLLOWER_READY', 'joined the live log'),
-  // The log grew while this follower was subscribing, because the leader waits only for a quorum. So catch up.
+  // The leader waits only for a quorum, so its log grew while this follower was subscribing. Start a catch-up.
   liveLogMissed: (member) =>
     member.enter('FOLLOWER_CATCHUP_INIT', "the live log advanced beyond this member's position"),
   logFailed: (member, { reason }) => {
@@ -151,7 +151,7 @@ export const FOLLOWER_READY: StateRules = {
   },
 };
 
-/** Replays the local log to the services, and then joins the leader's log, which continues from that position. */
+/** Replays the local log to the services. Then joins the leader's log at the end of the local log. */
 function replay(member: Member): void {
   const { asFollower: follower, effects, log, module } = member;
   if (follower.isReplaying || !module.isReading) {
@@ -209,8 +209,8 @@ function addLiveLog(member: Member): void {
 }
 
 /**
- * Ends the catch-up once the log reaches the merge position: the leader's position when the live log was added. By
- * then, even a member that lost its data has every entry that it previously acknowledged.
+ * Ends the catch-up once the local log reaches `mergePosition`, which was the leader's position when the follower
+ * subscribed to the live log. By then, even a member that lost its data has every entry that it once acknowledged.
  */
 function finishCatchup(member: Member): void {
   const { mergePosition } = member.asFollower;

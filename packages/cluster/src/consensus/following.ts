@@ -68,7 +68,9 @@ export function checkLeader(member: Member): boolean {
   return false;
 }
 
-/** Updates the recorded position, and reports any growth to the leader immediately, as a commit may depend on it. */
+/**
+ * Updates the recorded position. If it advanced, reports it to the leader at once, because a commit may wait for it.
+ */
 export function onRecorded(member: Member, position: number, flags: number): void {
   if (member.log.recordTo(position)) {
     member.log.ackTo(member.asFollower.leaderCommitPosition);
@@ -78,8 +80,8 @@ export function onRecorded(member: Member, position: number, flags: number): voi
 }
 
 /**
- * Reports the recorded position to the leader. The report names the last term that the member has stored, because the
- * leader counts a position only if the member has stored the leader's term.
+ * Reports the recorded position to the leader. The report names the last term that the member has stored, because a
+ * position counts for the quorum only if the member has stored the leader's term.
  */
 export function reportPosition(
   member: Member,

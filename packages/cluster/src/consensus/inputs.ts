@@ -19,8 +19,8 @@ export interface Tick {
 }
 
 /**
- * The positions up to which the local archive has recorded the log, and the consensus module has read it. Sent when one
- * of them changed. On the leader, which does not read its own log, `polledPosition` is ignored.
+ * The archive has recorded the log up to `recordedPosition`, and the consensus module has read it up to
+ * `polledPosition`. Sent when either changes. The leader does not read its own log, so it ignores `polledPosition`.
  */
 export interface LogProgress {
   readonly type: 'logProgress';
@@ -37,14 +37,14 @@ export interface LogAppended {
 /** The health of the member's own components. The adapter sends it every few milliseconds. */
 export interface LocalStatus {
   readonly type: 'localStatus';
-  /** Real time since the last status. It is long if the member waited for a CPU or a disk. */
+  /** Elapsed time since the previous `localStatus` input. It is long if the member waited for a CPU or a disk. */
   readonly intervalMs: number;
   /** The measured latency of one sync of the member's disk. */
   readonly syncMs: number;
   readonly diskLevel: DiskLevel;
-  /** A client sent this member a message since the last status. */
+  /** Whether a client has sent this member a message since the previous `localStatus` input. */
   readonly hasClientContact: boolean;
-  /** Whether writing or verifying a snapshot made progress since the last status. */
+  /** Whether writing or verifying a snapshot has made progress since the previous `localStatus` input. */
   readonly hasSnapshotAdvanced: boolean;
   /** The position up to which the leader has appended. Its archive may not have recorded all of it yet. */
   readonly publishedPosition: number;
@@ -76,7 +76,7 @@ export interface ReplicationEnded {
   readonly position: number;
 }
 
-/** `replayLog` is done: module and services have applied the log up to `position`. */
+/** `replayLog` is done: the consensus module and the services have applied the log up to `position`. */
 export interface ReplayEnded {
   readonly type: 'replayEnded';
   readonly position: number;
@@ -130,15 +130,15 @@ export type ClusterActionName = 'SUSPEND' | 'RESUME' | 'SNAPSHOT';
 
 /**
  * A ClusterActionRequest is in the log. Either this member appended it for `appendClusterAction`, or it read the entry
- * as a follower or in a replay. `logPosition` is the end of the entry. The adapter reads no further entry before it has
- * executed the effects.
+ * as a follower or in a replay. `logPosition` is the end of the entry. The adapter executes the resulting effects
+ * before it reads the next entry.
  */
 export interface ClusterActionLogged {
   readonly type: 'clusterActionLogged';
   readonly leadershipTermId: number;
   readonly logPosition: number;
   readonly action: ClusterActionName;
-  /** 0, or 1 for snapshots that only standby nodes take. */
+  /** 1 for a snapshot that only standby nodes take, and otherwise 0. */
   readonly flags: number;
 }
 
@@ -178,14 +178,14 @@ export interface TransferLeadership {
   readonly logPosition: number;
 }
 
-/** A membership change is requested from the leader. Either an election or `leadershipTransferFailed` follows. */
+/** Asks the leader to change the membership. Either an election or `leadershipTransferFailed` follows. */
 export interface ChangeMembers {
   readonly type: 'changeMembers';
-  /** The term in which the change was planned. */
+  /** The leadership term in which the new configuration was computed. */
   readonly leadershipTermId: number;
-  /** The new configuration, without term ids. It adds or removes at most one voter, never the leader. */
+  /** The new configuration, without term ids. It adds or removes at most one voter, and never removes the leader. */
   readonly configuration: Configuration;
-  /** See `TransferLeadership`. */
+  /** The position up to which the leader has appended. Its archive may not have recorded all of it yet. */
   readonly logPosition: number;
 }
 

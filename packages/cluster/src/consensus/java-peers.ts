@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The special rules for peers that run Java Aeron. A Java member stores a term only after it has joined that term's
- * log. It also can't tell an empty term from a placeholder term, which represents a term that the member never had.
- * docs/interop.md says which guarantees these differences weaken.
+ * log. It also can't tell an empty term from a placeholder term, which fills the id of a term that the member never
+ * had. These differences weaken some guarantees; see docs/interop.md.
  */
 import { MEMBER_PROTOCOL_VERSION } from '../config/versions.ts';
 import type { Input } from './inputs.ts';
@@ -24,8 +24,8 @@ export function identifyPeer({ peers }: Member, input: Input): void {
 }
 
 /**
- * Leaves the leader when a candidate requests votes in a later term, but only in a cluster with Java members. This
- * matches Java's behaviour. Otherwise members stay with a live leader.
+ * Stops following the leader when a candidate requests votes in a later term, as Java Aeron does. This applies only if
+ * the cluster has Java members. In other clusters, a member keeps following a live leader.
  */
 export function joinMixedBallot(member: Member, { candidateMemberId, candidateTermId }: RequestVote): void {
   if (member.peers.hasJava) {
@@ -35,7 +35,7 @@ export function joinMixedBallot(member: Member, { candidateMemberId, candidateTe
 
 /**
  * Makes a stale Java leader step down. Such a leader waits indefinitely for a quorum and ignores later leaders. It
- * reacts only to a canvass position with a later log.
+ * steps down only on a CanvassPosition message that reports a newer log.
  */
 export function deposeJavaLeader(member: Member, { leaderMemberId, leadershipTermId }: NewLeadershipTerm): void {
   if (leadershipTermId < member.leadershipTermId && member.peers.get(leaderMemberId).isJava) {
@@ -57,8 +57,9 @@ export function countsForQuorum({ leadershipTermId, log }: Member, peer: Peer, e
 }
 
 /**
- * Chooses the two terms that a leader names in its NewLeadershipTerm to a peer: the term to compare, and the next term.
- * For a Java peer, the first must be the peer's own last term, and the next term must not be empty.
+ * Chooses the two terms for a leader's NewLeadershipTerm message to a peer: the term that the peer compares with its
+ * log, and the term after it. For a Java peer, the first must be the peer's last term, and the second must not be
+ * empty.
  */
 export function termsToAnnounce(
   terms: ReadonlyLogTerms,
@@ -76,8 +77,9 @@ export function termsToAnnounce(
 }
 
 /**
- * Returns the term that a follower reports its position in. With a Java leader, a follower that has not joined the log
- * yet reports the previous term. Otherwise the leader would append its first entry too early for this member to get it.
+ * Returns the term id that a follower sends with its position. With a Java leader, a follower that has not joined the
+ * log yet reports the previous term. Otherwise the leader would append its first entry before this follower can receive
+ * it.
  */
 export function termToReport({ asFollower, log, peers }: Member, hasJoined: boolean): number {
   const isTooEarly = !hasJoined && peers.get(asFollower.leader.leaderMemberId).isJava;
@@ -85,9 +87,9 @@ export function termToReport({ asFollower, log, peers }: Member, hasJoined: bool
 }
 
 /**
- * Skips an empty term that a Java leader named. The term may be a placeholder for a term that the leader never had. A
- * stored placeholder could be mistaken for the real term with that id. So the member does not store the term, and only
- * asks which term follows it.
+ * Skips an empty term that a Java leader announced. The term may be a placeholder for a term that the leader never had.
+ * A stored placeholder could be mistaken for the real term with that id. So the member does not store the term, and
+ * only asks which term follows it.
  *
  * @returns whether the term that the message names as `nextLeadershipTermId` was skipped.
  */
@@ -104,7 +106,7 @@ export function skipEmptyTerm(member: Member, message: NewLeadershipTerm): boole
   return true;
 }
 
-/** Treats a response about a skipped term as a response about the member's last term. */
+/** If the leader's message refers to a term that `skipEmptyTerm` skipped, substitutes this member's last term. */
 export function withoutSkipped(
   { asElector: { skippedTerms: skipped }, log }: Member,
   message: NewLeadershipTerm,

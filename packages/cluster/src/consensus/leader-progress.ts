@@ -19,7 +19,7 @@ import { compareLogs, quorumPosition } from './quorum.ts';
 import type { FollowerProgress } from './roles.ts';
 import { failElection } from './start-election.ts';
 
-/** How many failure detector timeouts clients may fail to reach the leader before it transfers leadership. */
+/** The leader transfers leadership after clients have reached only followers for this many leader timeouts. */
 const CLIENT_ISOLATION_TIMEOUTS = 2;
 
 export function watchLeadership(member: Member, { hasClientContact, publishedPosition }: LocalStatus): void {
@@ -35,7 +35,7 @@ export function watchLeadership(member: Member, { hasClientContact, publishedPos
   if (transferReason === undefined) {
     leader.transferAtMs = undefined;
   } else if (leader.transferAtMs === undefined) {
-    // Delay the transfer, because disks often fill up together and followers need time to report their own levels.
+    // Delay the transfer: disks often fill up together, and the followers need time to report their disk space.
     leader.transferAtMs = nowMs + settings.electionTimeoutMs;
   } else if (nowMs >= leader.transferAtMs) {
     leader.transferAtMs = nowMs + 2 * transferTimeoutMs(member);
@@ -60,7 +60,7 @@ function findTransferReason({ asLeader, backoff, detector, diskLevel, nowMs, pee
   return isIsolatedFromClients ? 'clients can reach only the other members' : undefined;
 }
 
-/** Compares the leader's disk latency with the followers'. Call it when any of them has recorded more of the log. */
+/** Compares the leader's disk latency with that of the followers. Call it when any member's recorded position grows. */
 export function compareDiskLatency({ asLeader: { diskLatency, voters }, log, nowMs }: Member): void {
   if (diskLatency.isRunning) {
     const withoutLeader = [NULL_VALUE, ...voters.map(({ ackedPosition }) => ackedPosition)];
@@ -68,7 +68,10 @@ export function compareDiskLatency({ asLeader: { diskLatency, voters }, log, now
   }
 }
 
-/** Checks a replaying leader for a stall. The replay counts as progress, unless the leader is stuck in a snapshot. */
+/**
+ * Detects a stall while the leader replays its log. Replaying counts as progress, unless the leader is stuck in a
+ * snapshot.
+ */
 export function watchReplay(member: Member): void {
   if (!lagsInSnapshot(member)) {
     member.onProgress();
@@ -83,8 +86,8 @@ export function stepDownIfStalled(member: Member): void {
 }
 
 /**
- * Records a follower's position. If the quorum depends on this lagging follower, and the follower is advancing or busy,
- * the leader does not count as stalled.
+ * Records a follower's position. While the quorum waits for this follower, and the follower is advancing or reports
+ * that it is busy, the leader does not count as stalled.
  */
 export function onFollowerPosition(
   member: Member,
@@ -117,7 +120,7 @@ export interface Problem {
   readonly text: MessageText;
 }
 
-/** See `ConsensusView.problem`. The message stays the same while the problem persists. */
+/** Computes `ConsensusView.problem`. The message stays the same while the problem persists. */
 export function findLeaderProblem(member: Member): Problem | undefined {
   const { electionState, role, settings } = member;
   if (role.name === 'ELECTOR' && role.rejection !== undefined) {

@@ -21,7 +21,10 @@ import type { FollowerProgress } from './roles.ts';
 import { startElection } from './start-election.ts';
 import type { Handlers } from './state-rules.ts';
 
-/** The resend interval during a transfer. It is short, because members drop messages while they close their logs. */
+/**
+ * The interval for resending election messages during a transfer. It is short, as members drop them while closing their
+ * logs.
+ */
 const STATUS_INTERVAL_MS = 5;
 /**
  * A follower counts as active only if it missed at most this many heartbeats. An up-to-date position alone does not
@@ -38,7 +41,7 @@ export const leadershipTransferRules: Handlers = {
     onLeadershipTransfer(member, message);
     leaveFinishedTerm(member);
   },
-  // Check on log progress too, because an idle follower's ticks can be 100 ms apart.
+  // Also check whenever the log advances, because an idle follower's ticks can be 100 ms apart.
   logProgress: leaveFinishedTerm,
   tick: (member) => {
     awaitTransferee(member);
@@ -46,7 +49,7 @@ export const leadershipTransferRules: Handlers = {
   },
 };
 
-/** The member that may campaign immediately while all others wait, or -1. */
+/** The target of the current leadership transfer, or -1. It may campaign immediately, while all other members wait. */
 export function transfereeId({ backoff, nowMs, announcedTransfer }: Member): number {
   return announcedTransfer !== undefined && nowMs < announcedTransfer.deadlineMs + backoff.diskWaitMs
     ? announcedTransfer.message.transfereeMemberId
@@ -54,9 +57,9 @@ export function transfereeId({ backoff, nowMs, announcedTransfer }: Member): num
 }
 
 /**
- * Whether the member must wait for the transferee before it campaigns itself. The former leader waits one leader
- * timeout longer than the other members, so that it does not win again. The extra time is needed because the other
- * members may wait that long for an unreachable member before they campaign.
+ * Whether the member must wait for the transferee before it campaigns. The former leader waits one leader timeout
+ * longer than the other members, so that it does not win again. It must wait that long because the others may spend one
+ * leader timeout waiting for an unreachable member before they campaign.
  */
 export function defersToTransferee(member: Member): boolean {
   const { backoff, detector, memberId, nowMs, announcedTransfer } = member;
@@ -86,7 +89,10 @@ export function announceTransfer(member: Member): void {
   }
 }
 
-/** Transfers leadership to a non-degraded follower, if possible. @param transfereeId may be degraded; -1 for any. */
+/**
+ * Transfers leadership to a non-degraded follower, if possible.
+ * @param transfereeId a specific target, which is accepted even if it is degraded; -1 for any follower.
+ */
 export function transferToHealthyFollower(
   member: Member,
   logPosition: number,
@@ -100,10 +106,7 @@ export function transferToHealthyFollower(
   }
 }
 
-/**
- * How long a transfer waits for the log's end to be committed. The timeout allows for the disk sync in progress and one
- * more.
- */
+/** How long a transfer waits for the whole log to be committed. This includes the time for two disk syncs. */
 export function transferTimeoutMs({ asLeader, settings }: Member): number {
   return settings.electionTimeoutMs + 2 * asLeader.diskLatency.ownMs;
 }
@@ -145,8 +148,8 @@ function changeMembers(member: Member, { configuration, leadershipTermId, logPos
 }
 
 /**
- * Adopts a newer configuration from another member. The member then leaves its role, because votes and acknowledgements
- * count only in the configuration in which they were given.
+ * Adopts a newer configuration from another member. The member then restarts the election, because votes and
+ * acknowledgements count only in the configuration in which they were given.
  */
 function configurationReceived(member: Member, { configuration }: ConfigurationReceived): void {
   if (!replaces(configuration, member.configuration)) {
@@ -161,8 +164,8 @@ function configurationReceived(member: Member, { configuration }: ConfigurationR
     }
     return;
   }
-  // If the leader announced this change, the follower reads the term to its end before it starts an election. The log
-  // keeps arriving, because a leader never removes itself.
+  // If the leader announced this change, the follower reads the term to its end before it starts an election. The
+  // leader keeps sending the log, because it never removes itself from the cluster.
   const { leadershipTermId } = announcedTransfer?.message ?? {};
   const isExpected =
     role.name === 'FOLLOWER' &&
@@ -251,7 +254,7 @@ function awaitTransferee(member: Member): void {
       return;
     }
     if (transferReason !== undefined) {
-      member.backoff.onFailureAsLeader(member.nowMs); // so that the next leader does not return leadership
+      member.backoff.onFailureAsLeader(member.nowMs); // so that the next leader does not transfer leadership back
     }
     const cause = transferReason === undefined ? '' : withFields`, because ${transferReason}`;
     startElection(member, withFields`transferring leadership to member ${transfereeMemberId}${cause}`);
@@ -270,7 +273,7 @@ function onLeadershipTransfer(member: Member, message: LeadershipTransfer): void
     leadershipTermId === member.leadershipTermId &&
     leadershipTermId !== member.announcedTransfer?.message.leadershipTermId
   ) {
-    member.backoff.resetFailures(); // the log ends with the transfer, which is not a failure
+    member.backoff.resetFailures(); // the log stream will close because of the transfer, not a failure
     if (message.transfereeMemberId === member.memberId) {
       member.backoff.onTransferReceived(member.nowMs);
     }
@@ -288,7 +291,10 @@ export function isFinishingTerm(member: Member): boolean {
   return isAnnounced && electionState === 'CLOSED' && transfereeId(member) !== NULL_VALUE;
 }
 
-/** Starts an election once a follower has read an ended term to its last entry, which avoids an archive replay. */
+/**
+ * After a transfer, starts the election once the follower has read the term's last entry. Waiting avoids an archive
+ * replay.
+ */
 function leaveFinishedTerm(member: Member): void {
   const message = member.announcedTransfer?.message;
   if (

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The rules for all leader states, including those that wait for the archive or the services. The leader announces its
- * term and counts the positions of its followers. It steps down when it sees a later term or loses contact with the
- * quorum.
+ * term and tracks the positions that its followers acknowledge. It steps down when it sees a later term or loses
+ * contact with the quorum.
  */
 
 import { DISK_EXHAUSTED, type DiskLevel } from './disk-levels.ts';
@@ -91,7 +91,7 @@ export function announceTerm(member: Member): void {
   }
 }
 
-/** Steps down unless there was contact with a quorum within the timeout. @returns whether the member still leads. */
+/** Steps down if no quorum was in contact within the timeout. @returns whether the member is still the leader. */
 export function checkQuorum(member: Member, usualTimeoutMs: number): boolean {
   const { nowMs, peers, termStartMs, voters } = member;
   const timeoutMs = usualTimeoutMs + termStartMs;
@@ -112,8 +112,8 @@ export function ackedByQuorum({ asLeader, log }: Member): number {
 }
 
 /**
- * Reports that the quorum position of the voters still in contact fell below the commit position. It reports this once
- * per commit position.
+ * Reports when the voters that are still in contact no longer form a quorum that has the log up to the commit position.
+ * This is reported once per commit position.
  */
 function reportLaggingQuorum({ asLeader, effects, log, nowMs, peers }: Member, timeoutMs: number): void {
   const { commitPosition } = log;
@@ -159,8 +159,8 @@ function sendNewLeadershipTerm(member: Member, peer: Peer): void {
   const peerTermId = peer.log?.logLeadershipTermId ?? log.terms.lastUpTo(leadershipTermId - 1);
   const [logLeadershipTermId, next] = termsToAnnounce(log.terms, peer, peerTermId);
   const afterNext = next && log.terms.next(next.leadershipTermId);
-  // A rejoining member catches up to this position. That member may have acknowledged entries that the leader has not
-  // recorded yet.
+  // A rejoining member catches up to this position. It includes published entries that the leader has not recorded yet,
+  // because that member may have acknowledged them earlier.
   const logPosition = Math.max(log.appendPosition, publishedPosition);
   const follower = member.asLeader.follower(peer.memberId);
   if (follower !== undefined) {

@@ -3,7 +3,7 @@
 import { assert } from '@aeron/core/internal';
 import { NULL_VALUE } from './messages.ts';
 
-/** A term starts where the one before it ends. */
+/** A leadership term in the log. It starts at `termBaseLogPosition`, where the previous term ends. */
 export interface LogTerm {
   readonly leadershipTermId: number;
   readonly termBaseLogPosition: number;
@@ -12,9 +12,9 @@ export interface LogTerm {
 export type ReadonlyLogTerms = Readonly<Omit<LogTerms, 'add' | 'removeAfter'>>;
 
 /**
- * Removes the placeholder terms of recording.log. A placeholder represents a term that the member never had. Both this
- * implementation and Java Aeron write placeholders together with the next real term, so a placeholder has the same
- * position and timestamp as that term.
+ * Removes the placeholder terms of recording.log. A placeholder fills the id of a term in which the member did not take
+ * part. Both this implementation and Java Aeron write placeholders together with the next real term, so a placeholder
+ * has the same position and timestamp as that term.
  *
  * @param terms the terms, in order.
  */
@@ -27,7 +27,9 @@ export function withoutEmptyTerms(terms: readonly (LogTerm & { readonly timestam
     .map(({ leadershipTermId, termBaseLogPosition }) => ({ leadershipTermId, termBaseLogPosition }));
 }
 
-/** Returns a new term's timestamp. It differs from the last term's, which would else look like a placeholder. */
+/**
+ * Returns a timestamp for a new term that differs from the last term's. Equal timestamps would mark a placeholder term.
+ */
 export function termTimestamp(time: number, lastTimestamp: number | undefined): number {
   // Scale the increment, because adding 1 does not change a nanosecond time above 2^53.
   return time === lastTimestamp ? time + Math.max(1, Math.ceil(time * Number.EPSILON)) : time;
@@ -73,7 +75,7 @@ export class LogTerms {
     return this.lastUpTo(leadershipTermId) === leadershipTermId;
   }
 
-  /** Last term of the log that is not after `leadershipTermId`, or -1. */
+  /** Returns the highest term id in the log that is at most `leadershipTermId`, or -1. */
   lastUpTo(leadershipTermId: number): number {
     return this.#terms.findLast((term) => term.leadershipTermId <= leadershipTermId)?.leadershipTermId ?? NULL_VALUE;
   }

@@ -1,23 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The initial input of a member's rules: its settings, and the state from its disk. */
+/** The initial input of the consensus rules: a member's settings, and the state recovered from its disk. */
 import type { Configuration } from './configuration.ts';
 import type { LogTerm } from './log-terms.ts';
 
 /** Times are in milliseconds of a monotonic clock. */
 export interface ConsensusSettings {
   readonly memberId: number;
-  /** This member and the other voters. The rules use them only if the disk has no configuration. */
+  /**
+   * The ids of this member and the other voters. They are used only if no membership configuration is stored on disk.
+   */
   readonly memberIds: readonly number[];
   /** The only member that may lead, or -1. */
   readonly appointedLeaderId: number;
   readonly startupCanvassTimeoutMs: number;
-  /** Replaces the startup timeout if the member has a log, and knows of no Java peer. */
+  /** Replaces `startupCanvassTimeoutMs` if the member has a log, and knows of no Java peer. */
   readonly restartCanvassTimeoutMs?: number;
   readonly electionTimeoutMs: number;
   readonly electionStatusIntervalMs: number;
   readonly leaderHeartbeatTimeoutMs: number;
   /**
-   * The leader timeout without overload and without Java peers. If unset, `leaderHeartbeatTimeoutMs` always applies.
+   * The leader timeout that applies while there is no overload and no Java peer. If unset, `leaderHeartbeatTimeoutMs`
+   * always applies.
    */
   readonly minLeaderTimeoutMs?: number;
   readonly leaderHeartbeatIntervalMs: number;
@@ -37,7 +40,7 @@ export interface RecoveredState {
   readonly candidateTermId: number;
   readonly configuration?: Configuration | undefined;
   readonly terms: readonly LogTerm[];
-  /** End of the recording of the log. */
+  /** The position up to which the archive has recorded the log. */
   readonly appendPosition: number;
   /** Position of the snapshot that the services have loaded, or 0. */
   readonly commitPosition: number;
@@ -48,6 +51,6 @@ export interface RecoveredState {
    * acknowledged.
    */
   readonly isRejoining?: boolean;
-  /** Whether startup already waited for unreachable members, so that the first canvass need not wait again. */
+  /** Whether startup already waited for unreachable members. If so, the first canvass need not wait for them again. */
   readonly hasAwaitedMembers?: boolean;
 }

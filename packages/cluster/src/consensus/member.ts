@@ -53,7 +53,7 @@ export class Member {
   #diskLevel: DiskLevel = DISK_OK;
   #nowMs = 0;
   #stateEnteredMs = 0;
-  /** The time at which this state last sent its message. */
+  /** When the member last sent the periodic message of its current election state. */
   #lastSentMs = Number.NEGATIVE_INFINITY;
   #lastProgressMs = 0;
 
@@ -82,8 +82,8 @@ export class Member {
   }
 
   /**
-   * Whether this member may change the membership: it must lead, and a quorum must have stored its term. Otherwise two
-   * different changes of the same configuration could each reach a separate quorum.
+   * Whether this member may change the membership: it must be the leader, and a quorum must have stored its term.
+   * Otherwise two leaders could change the same configuration in different ways, each with a separate quorum.
    */
   get mayChangeMembers(): boolean {
     return this.role.name === 'LEADER' && this.electionState === 'CLOSED';
@@ -110,12 +110,12 @@ export class Member {
     return this.role.name === 'LEADER' ? this.role : fail('the member is not the leader');
   }
 
-  /** See `RecoveredState`. */
+  /** Whether the member lost its disk, and has not completed an election since. See `RecoveredState`. */
   get isRejoining(): boolean {
     return this.#isRejoining;
   }
 
-  /** The first canvass after startup waits longer for unreachable members. */
+  /** Whether this is the first canvass after startup, which waits longer for unreachable members. */
   get isFirstCanvass(): boolean {
     return this.#isFirstCanvass;
   }
@@ -138,7 +138,7 @@ export class Member {
     return this.#nowMs - this.#lastProgressMs;
   }
 
-  /** The extra time added to timeouts until a term's first commit, because starting a term waits for disk syncs. */
+  /** The time that is added to timeouts until a term's first commit, because starting a term waits for disk syncs. */
   get termStartMs(): number {
     const { quorumPosition, terms } = this.log;
     return this.electionState === 'CLOSED' && quorumPosition > terms.lastBasePosition ? 0 : this.backoff.diskWaitMs;
@@ -171,8 +171,8 @@ export class Member {
     this.#lastProgressMs = this.#nowMs;
     this.makeSendDue();
     this.#isFirstCanvass &&= from !== 'CANVASS';
-    // Clear `isStartup` on catch-up, which shows that the cluster was already running. If this member leads next, it
-    // must keep the client sessions, which are closed only after a restart of the whole cluster.
+    // A catch-up shows that the cluster was already running, so clear `isStartup`. If this member becomes the next
+    // leader, it must keep the client sessions, which are closed only after a restart of the whole cluster.
     this.#isStartup &&= to !== 'FOLLOWER_CATCHUP';
     this.effects.push({ type: 'electionStateChanged', from, to, reason });
   }
@@ -194,7 +194,7 @@ export class Member {
     this.storeCurrentTerm({ leadershipTermId: this.#leadershipTermId, termBaseLogPosition });
   }
 
-  /** Stores the term in which the member leads or follows, and tags the current configuration with that term. */
+  /** Stores the term in which the member leads or follows, and raises the configuration's `termId` to that term. */
   storeCurrentTerm(term: LogTerm): void {
     const termId = Math.max(this.#configuration.termId, term.leadershipTermId);
     this.#configuration = { ...this.#configuration, termId };
@@ -322,7 +322,9 @@ export class Votes {
   #bindingTermId: number;
   #latestTermId: number;
 
-  /** After a restart, the last vote counts as binding, because the disk does not record which member got it. */
+  /**
+   * After a restart, assume that the last vote may have elected a leader: the disk does not record which member got it.
+   */
   constructor(termId: number, effects: Effect[]) {
     this.#effects = effects;
     this.#termId = termId;
@@ -340,7 +342,10 @@ export class Votes {
     return this.#memberId;
   }
 
-  /** The term of the last binding vote. The member must not follow a leader of an earlier term. */
+  /**
+   * The last term in which this member's vote may have elected a leader. It must not follow a leader of an earlier
+   * term.
+   */
   get bindingTermId(): number {
     return this.#bindingTermId;
   }
@@ -364,8 +369,8 @@ export class Votes {
   }
 
   /**
-   * Makes the last vote binding: the member then follows no leader of an earlier term, because the vote may have
-   * elected a leader. The only non-binding vote is a member's vote for itself in a ballot that it lost.
+   * Forbids following a leader of a term before the last vote, because that vote may have elected a leader. This
+   * applies to every vote, except a member's vote for itself in a ballot that it lost.
    */
   makeBinding(): void {
     this.#bindingTermId = this.#termId;
@@ -385,7 +390,7 @@ class LogState {
   quorumPosition: number;
   /** The position up to which the module has applied the log, and the services may apply it. It never decreases. */
   commitPosition: number;
-  /** A `closeLog` is running, so the end of the log is not known. */
+  /** True while the `closeLog` effect is running, during which the end of the log is not known. */
   isClosing = false;
   readonly #effects: Effect[];
   readonly #terms: LogTerms;

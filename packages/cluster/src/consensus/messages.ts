@@ -6,13 +6,13 @@
 
 export { NULL_VALUE } from '@aeron/codecs/internal';
 
-/** Flag of an AppendPosition: the member is still replaying what it missed. */
+/** Flag of an AppendPosition: the member is still catching up on the log entries that it missed. */
 export const APPEND_POSITION_CATCHUP = 1;
 
 /** Flag of an AppendPosition, ignored by Java: the member has stored the term, but has not joined the live log. */
 export const APPEND_POSITION_NOT_JOINED = 2;
 
-/** Flag of an AppendPosition: the member's position does not advance because it waits for its own services. */
+/** Flag of an AppendPosition: the member's position does not advance because it is waiting for its services. */
 export const APPEND_POSITION_BUSY = 4;
 
 /** Flag of an AppendPosition: the member is low on disk space, or recently failed as the leader. */
@@ -30,8 +30,8 @@ export interface CanvassPosition {
   readonly logLeadershipTermId: number;
   readonly logPosition: number;
   /**
-   * The sender's term. Non-Java members send their last stored term, so that the leader of that term can count the
-   * position.
+   * The sender's term. Non-Java members send their last stored term, so that its leader can count `logPosition` as
+   * acknowledged.
    */
   readonly leadershipTermId: number;
   readonly followerMemberId: number;
@@ -57,7 +57,7 @@ export interface Vote {
   readonly vote: boolean;
 }
 
-/** The leader announces its term, and how the receiver's log continues to that term. */
+/** Announces the leader's term, and tells the receiver which term follows the last one in the receiver's log. */
 export interface NewLeadershipTerm {
   readonly type: 'NewLeadershipTerm';
   /** The term in the leader's log to which the next three fields refer. It is usually the receiver's last term. */
@@ -73,16 +73,18 @@ export interface NewLeadershipTerm {
   /** Position to which the leader has written the log. */
   readonly logPosition: number;
   readonly commitPosition: number;
-  /** Filled in by the adapter. */
+  /** The consensus rules leave this unset. The adapter fills it in when it encodes the message. */
   readonly leaderRecordingId: number;
   /** Cluster time, in units of the cluster clock. Filled in by the adapter. */
   readonly timestamp: number;
   readonly leaderMemberId: number;
   readonly logSessionId: number;
-  /** Filled in by the adapter. */
+  /** The consensus rules leave this as 0. The adapter fills it in when it encodes the message. */
   readonly appVersion: number;
   readonly isStartup: boolean;
-  /** Not on the wire. The receiving adapter sets it if the message has no cluster trailer. */
+  /**
+   * Not on the wire. The receiving adapter sets it if the message lacks the trailer that this implementation appends.
+   */
   readonly isFromJava?: boolean;
 }
 
@@ -101,7 +103,7 @@ export interface CommitPosition {
   readonly leadershipTermId: number;
   readonly logPosition: number;
   readonly leaderMemberId: number;
-  /** See `NewLeadershipTerm`. */
+  /** Whether the sender runs Java Aeron. See `NewLeadershipTerm`. */
   readonly isFromJava?: boolean;
 }
 
@@ -173,9 +175,9 @@ export interface LogStateReport {
   readonly mtuLength: number;
   /** Whether the sender is rejoining, so that its log may be missing entries that it once acknowledged. */
   readonly isRejoining: boolean;
-  /** Whether the sender has lost data that it once had, which shows that the cluster is not new. */
+  /** Whether the sender has lost data. If so, the cluster is not new. */
   readonly hasLostData: boolean;
-  /** The sender has restored or imported data, and waits for an incarnation id. */
+  /** Whether the sender has restored or imported data, and is waiting for an incarnation id. */
   readonly isBootstrapping: boolean;
   /** See `IncarnationOrigin`. If the sender has no origin, `sourceId` is 0 and `initialMembers` is empty. */
   readonly sourceId: number;

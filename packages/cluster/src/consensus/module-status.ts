@@ -19,7 +19,9 @@ export class ModuleStatus {
   requested: ControlAction | undefined;
   /** Term of the snapshot that is being taken. */
   snapshotTermId = NULL_VALUE;
-  /** The member terminates when it has applied the log up to this position. It is -1 if no termination is planned. */
+  /**
+   * The member terminates when it has applied the log up to this position. It is -1 if no termination was requested.
+   */
   terminationPosition = NULL_VALUE;
   terminationDeadlineMs = 0;
   haveServicesTerminated = false;

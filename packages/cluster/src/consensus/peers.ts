@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a member knows about the other members. It keeps this state in every role. */
+/** What a member knows about the other members, whether it is the leader, a follower or in an election. */
 import { assert } from '@aeron/core/internal';
 import type { LogEnd } from './quorum.ts';
 
@@ -46,7 +46,7 @@ export class Peers {
     return this.voters.reduce((count, { lastContactMs }) => count + (lastContactMs > timeMs ? 1 : 0), 0);
   }
 
-  /** Prepares a new canvass: logs may have changed, and the last ballot is over. */
+  /** Clears each peer's log end and vote before a new canvass, because both may be out of date. */
   resetElection(): void {
     for (const peer of this.all) {
       peer.log = undefined;

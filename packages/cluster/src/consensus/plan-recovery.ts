@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Assesses the data on a member's disk: whether something is missing, and if not, what the member loads. The first row
- * of `RULES` that applies determines the result. See docs/internals/recovery.md#startup.
+ * Checks whether any data is missing from a member's disk. If none is, decides which snapshots and log the member
+ * loads. The first row of `RULES` that applies determines the result. See docs/internals/recovery.md#startup.
  */
 import { assert } from '@aeron/core/internal';
 import { type LogTerm, withoutEmptyTerms } from './log-terms.ts';
@@ -58,7 +58,7 @@ export interface RepairCause {
    * - `OUTDATED`: like `CORRUPT`, but the member can start from this disk if no other member has better data.
    */
   readonly kind: 'EMPTY' | 'LOST' | 'CORRUPT' | 'OUTDATED';
-  /** The recordings may belong to another cluster or member, so the repair does not delete them. */
+  /** True if the recordings may belong to another cluster or member. The repair then does not delete them. */
   readonly isForeign?: true;
 }
 
@@ -75,21 +75,25 @@ export interface DiskInfo {
    * The extent of the log, or undefined if the archive does not have the log. Before the first term, the log is empty.
    */
   readonly log: LogExtent | undefined;
-  /** The log recording's identity, as `stored` in the member record and `found` in the archive, if both are known. */
+  /**
+   * The identity of the log recording, if known: `stored` is from the member record, and `found` is from the archive.
+   */
   readonly logOrigins?: { readonly stored: string; readonly found: string } | undefined;
-  /** The newest intact starting point, if any. The fields below describe the log after that starting point. */
+  /** The newest intact recovery base, if any. The fields below describe the log after that base. */
   readonly base: RecoveryBase | undefined;
-  /** The starting points that are newer than `base`, each with the reason why it is unusable. */
+  /** The recovery bases that are newer than `base`, each with the reason why it is unusable. */
   readonly unusable: readonly { readonly logPosition: number; readonly reason: string }[];
   readonly logCorruption?: { readonly reason: string; readonly isEndKnown: boolean } | undefined;
-  /** Each `stored` term of the member record, with the term that begins at that position in the log, if any. */
+  /**
+   * Pairs each term in the member record (`stored`) with the term that begins at its position in the log (`logged`).
+   */
   readonly terms: readonly { readonly stored: LogTerm; readonly logged: LogTerm | undefined }[];
 }
 
 /** A point from which a member can start: a set of snapshots, or the start of a log from which nothing was purged. */
 export interface RecoveryBase {
   readonly logPosition: number;
-  /** The recording of the consensus module comes first. */
+  /** The snapshot recordings: first that of the consensus module, then those of the services. */
   readonly recordingIds: readonly number[];
 }
 
@@ -99,16 +103,13 @@ export interface DiskAssessment {
   readonly repairCause?: RepairCause;
   /** The disk is usable, but nothing proves that it has everything that the member acknowledged. */
   readonly isUnverified?: true;
-  /**
-   * A term that the log contains, but that the member has not stored. The member must act as if it had voted in this
-   * term.
-   */
+  /** A term that is in the log, but not in the member record. The member must act as if it had voted in this term. */
   readonly unstoredTerm?: LogTerm;
 }
 
 /**
- * How far a term id in the log may exceed the stored one. Java Aeron's frames have no checksum, so this limit keeps a
- * term id with a bit flip from spreading to the whole cluster.
+ * How far a term id in the log may exceed the one in the member record. Java Aeron's frames have no checksum, so this
+ * limit keeps a corrupt term id from spreading to the whole cluster.
  */
 const MAX_UNSTORED_TERMS = 1024;
 
@@ -118,7 +119,7 @@ const needsRepair = (kind: RepairCause['kind'], reason: string) => ({ repairCaus
 
 const RULES = {
   RECORDED: ({ repairCause }) => repairCause?.kind === 'LOST' && { repairCause },
-  // Compare the log's identity, because recording ids and term ids start at 0 in every cluster and prove nothing.
+  // Compare the log's identity. Recording ids and term ids start at 0 in every cluster, so they can't identify a log.
   LOG_FOREIGN: ({ logOrigins: { stored, found } = {} }) => {
     const reason = `the log in the archive is not the log that this member wrote: found=${found} expected=${stored}`;
     return stored !== found && { repairCause: { kind: 'LOST', reason, isForeign: true } };
@@ -137,8 +138,8 @@ const RULES = {
     needsRepair('EMPTY', 'the directory is empty'),
   LOG_CORRUPT: ({ logCorruption }) =>
     logCorruption !== undefined && needsRepair(logCorruption.isEndKnown ? 'CORRUPT' : 'LOST', logCorruption.reason),
-  // A stored term can be missing from the log if the archive's files have reverted to an older state. That brings back
-  // entries that the member had truncated. See docs/internals/recovery.md#startup.
+  // A term in the member record can be missing from the log if the archive's files have reverted to an older state. The
+  // log then contains entries that the member had truncated. See docs/internals/recovery.md#startup.
   TERM_MISSING: ({ terms }) => {
     const { stored } = terms.find(({ logged }) => logged === undefined) ?? {};
     const details = `leadershipTermId=${stored?.leadershipTermId} position=${stored?.termBaseLogPosition}`;
@@ -191,8 +192,8 @@ export function assessDisk(info: DiskInfo): DiskAssessment {
 }
 
 /**
- * Finds the terms for which the member record and the log differ. That is harmless for backups and Java members, which
- * copy the log before they store its terms. Their disks have no commit position.
+ * Finds the terms for which the member record and the log differ. A difference is harmless on a disk from a backup or a
+ * Java member, because those copy the log before they store its terms. Such disks have a commit position of 0.
  */
 function differingTerms({ commitPosition, terms }: DiskInfo) {
   return terms.flatMap(({ stored, logged = stored }) => {
@@ -202,7 +203,7 @@ function differingTerms({ commitPosition, terms }: DiskInfo) {
   });
 }
 
-/** The points from which the member can start, because the log continues from them. The newest comes first. */
+/** Returns the recovery bases from which the log continues without a gap, newest first. */
 export function recoveryBases(entries: readonly RecoveryEntry[], log: LogExtent, serviceCount: number): RecoveryBase[] {
   const sets = usableSets(entries, log, serviceCount).map((set) => ({
     logPosition: set.logPosition,

@@ -12,17 +12,17 @@ import { type LogStateReport, NULL_VALUE } from './messages.ts';
 import type { RepairCause } from './plan-recovery.ts';
 import { compareLogs, type LogEnd, quorumSize } from './quorum.ts';
 
-/** The incarnation id of a member that runs alongside Java members, which have none. */
+/** The incarnation id in a cluster with Java members, because Java Aeron has no incarnations. */
 export const NO_INCARNATION = 0;
 
 export type PeerLogState = LogEnd &
   Pick<LogStateReport, 'candidateTermId' | 'hasLostData' | 'isRejoining' | 'logStartPosition' | 'snapshots'>;
 
 export interface ProbeResult<Disk = PeerLogState> {
-  /** One for each other member that replied to the last recovery probe. */
+  /** One reply for each other member that responded to the last recovery probe. */
   readonly probeReplies: readonly Disk[];
   readonly waitedMs: number;
-  /** The latest term in which there was contact with a leader, or -1. */
+  /** The latest term in which this member heard from a leader, or -1. */
   readonly leadershipTermId: number;
   /** Whether the cluster has a Java member. Java followers never reply to a recovery probe. */
   readonly hasJavaMember: boolean;
@@ -38,11 +38,11 @@ export interface LocalLogState {
 }
 
 export interface RejoinPlan {
-  /** Whether the new log is missing entries that the member may have acknowledged. */
+  /** Whether the log that the member copies may be missing entries that the member acknowledged earlier. */
   readonly isRejoining: boolean;
   /** The member will vote only in terms after this one, and will follow no leader of a term before it. */
   readonly candidateTermId: number;
-  /** Position of the snapshots to copy. With 0 there are none, and the member copies the whole log. */
+  /** The log position of the snapshots to copy. 0 means that the member copies no snapshot, but the whole log. */
   readonly logPosition: number;
 }
 
@@ -50,7 +50,10 @@ type Settings = Pick<ConsensusSettings, 'electionTimeoutMs' | 'leaderHeartbeatTi
 type Identity = Pick<LogStateReport, 'diskId' | 'incarnationId'>;
 
 const EMPTY: LocalLogState = { kind: 'EMPTY', logEnd: undefined, commitPosition: 0 };
-/** The length of a repair slot (see `isRepairSlot`). It exceeds the check interval, so no member misses its slot. */
+/**
+ * The length of a repair slot (see `isRepairSlot`). It is longer than the interval at which members check for their
+ * slot.
+ */
 const REPAIR_SLOT_MS = 1500;
 const ID_LIMIT = 2 ** 48;
 
@@ -107,8 +110,8 @@ export function planRejoin(settings: Settings, probeResult: ProbeResult, local =
     return { isRejoining: false, candidateTermId: local.logEnd.logLeadershipTermId, logPosition };
   }
   const haveAllReplied = probeReplies.length === settings.memberIds.length - 1;
-  // A stored term shows that the cluster is not new even if all logs are empty, because a follower can acknowledge an
-  // entry before its leader has recorded it.
+  // If any member has stored a leadership term, the cluster is not new, even if all logs are empty. A follower can
+  // acknowledge an entry before its leader has recorded it.
   const isRejoining =
     local.kind !== 'EMPTY' ||
     leadershipTermId !== NULL_VALUE ||
@@ -124,9 +127,9 @@ export function planRejoin(settings: Settings, probeResult: ProbeResult, local =
 }
 
 /**
- * Whether a member with a plan may delete its old data before it has copied the new data. The source may fail during
- * the copy, so a majority without this member must have all committed entries. That is proven either by snapshots
- * beyond this member's log, or by the replies of such a majority.
+ * Whether a member under repair may delete its old data before it has copied the new data. The member that it copies
+ * from may fail during the copy, so a majority without this member must have all committed entries. Either of two facts
+ * proves that: the snapshots are beyond this member's log, or such a majority has replied.
  */
 export function mayDiscardEarly(
   { memberIds }: Settings,
@@ -153,14 +156,15 @@ export function canStartRepair(
 }
 
 /**
- * Whether it is this member's time slot to start a repair. Slots are assigned round-robin, with gaps for replies.
- * Otherwise two members could each see the other as intact, and both go offline for a repair.
+ * Whether it is this member's time slot to start a repair. Slots are assigned round-robin, with a gap between them for
+ * probe replies to arrive. Without slots, two members could each see the other as intact, and both go offline for a
+ * repair.
  */
 export function isRepairSlot(memberIndex: number, memberCount: number, clusterTimeMs: number): boolean {
   return Math.floor(clusterTimeMs / REPAIR_SLOT_MS) % (2 * memberCount) === 2 * memberIndex;
 }
 
-/** Whether the peer has purged entries or terms that a member whose log ends at `end` needs to follow it. */
+/** Whether the peer has purged entries or terms that a member needs to catch up, if that member's log ends at `end`. */
 function hasPurgedNeededLog({ logStartPosition, snapshots: [oldest] }: PeerLogState, end: LogEnd): boolean {
   const isMissingTerms = logStartPosition > 0 && (oldest?.leadershipTermId ?? NULL_VALUE) > end.logLeadershipTermId;
   return logStartPosition > end.logPosition || isMissingTerms;
@@ -182,7 +186,7 @@ export function findPurgedGap<Disk extends PeerLogState & Pick<LogStateReport, '
 
 /**
  * Whether the snapshot at `position` contains all committed entries of a log that ends at `end`. A snapshot of a later
- * term always does, because entries of an earlier term that are beyond it were never committed.
+ * term always does, because any older-term entries after the snapshot's position were never committed.
  */
 function covers(probeReplies: readonly PeerLogState[], position: number, end: LogEnd): boolean {
   const snapshot = probeReplies
@@ -211,9 +215,9 @@ function hasIntactCopy(
 }
 
 /**
- * Whether the replies are certain to include the latest term in which this member may have voted. There are two
- * conditions. Every such ballot must have ended. And the intact members that replied must intersect every quorum that
- * includes this member.
+ * Whether the replies are certain to include the latest term in which this member may have voted. Two conditions must
+ * hold. First, every election in which it may have voted must have ended. Second, the intact members that replied must
+ * intersect every quorum that includes this member.
  */
 function knowsLatestTerm(settings: Settings, { probeReplies, hasJavaMember, waitedMs }: ProbeResult): boolean {
   const { memberIds } = settings;
@@ -225,8 +229,9 @@ function knowsLatestTerm(settings: Settings, { probeReplies, hasJavaMember, wait
 }
 
 /**
- * Chooses the newest snapshot position from which all responding members have the log. With Java members it chooses the
- * oldest, because Java members can't install snapshots, and so need this member's log if this member leads later.
+ * Chooses the newest snapshot position from which all responding members still have the log. In a cluster with Java
+ * members, it chooses the oldest instead. Java members can't install snapshots, so they need this member's log if it
+ * becomes leader.
  */
 function chooseStart({ probeReplies, hasJavaMember }: ProbeResult): number | undefined {
   const earliest = Math.max(0, ...probeReplies.map(({ logStartPosition }) => logStartPosition));

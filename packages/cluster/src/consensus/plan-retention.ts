@@ -7,7 +7,7 @@
  */
 
 export interface RetentionPlan {
-  /** Positions of the snapshot sets that stay, oldest first. */
+  /** The log positions of the snapshot sets to retain, oldest first. */
   readonly keptPositions: readonly number[];
   /** The log before this position is not needed. */
   readonly logStartPosition: number;
@@ -34,7 +34,8 @@ export function planRetention(
     return { keptPositions: positions.filter((_, index) => isKept(index)), logStartPosition };
   }
   const neededIndex = positions.findLastIndex((position) => position <= neededPosition);
-  // The index is negative until `keepCount` sets exist. Until then the log is kept as a fallback for a corrupt set.
+  // The index is negative until `keepCount` snapshot sets exist. Until then, keep the log in case a snapshot is
+  // corrupt.
   const index = Math.min(spareCount, Math.max(neededIndex, spareCount > keepCount ? spareCount - keepCount : -1));
   return { keptPositions: positions.slice(Math.max(0, index)), logStartPosition: positions[index] ?? logStartPosition };
 }

@@ -25,9 +25,11 @@ import { type Rejection, reject } from './start-rejections.ts';
 export interface IncarnationOrigin {
   /** A non-zero id that is equal on all members restored from the same backup with the same member list. */
   readonly sourceId: number;
-  /** The ids of the disks that started the incarnation. The list is empty until the incarnation has started. */
+  /** The disk ids of the members that started the incarnation. Empty until the incarnation has started. */
   readonly initialDiskIds: readonly number[];
-  /** The end of the restored log. Set only if the members have new addresses, so the original cluster may still run. */
+  /**
+   * The end of the restored log. Set only after a restore to new addresses, where the original cluster may still run.
+   */
   readonly copiedPosition?: number | undefined;
 }
 
@@ -62,19 +64,19 @@ export interface StartSettings {
   readonly join: readonly string[];
   readonly member: ClusterMember;
   readonly members: readonly ClusterMember[];
-  /** The setting `membersCheck`. If its value is `ids`, the members may know each other under different endpoints. */
+  /** The setting `membersCheck`. With the value `ids`, members may list different endpoints for the same member. */
   readonly membersCheck: string;
 }
 
-/** With `join`, the member requests its id from a running cluster. */
+/** The result of `identify`. The action `join` means that the member must request its id from a running cluster. */
 export type Identity =
   | { readonly action: 'start'; readonly membership: StoredMembership }
   | { readonly action: 'join' };
 
 /**
- * Decides which member id this process starts as, and with which configuration. The settings determine both until the
- * directory belongs to a cluster, and always in a cluster with Java members. In all other cases, the settings give only
- * the address of this member, and the addresses of initial members that have never moved.
+ * Determines the member id and the cluster configuration with which this process starts. Both come from the settings if
+ * the directory does not belong to a cluster yet, or if the cluster has Java members. Otherwise both come from the
+ * directory, and the settings supply only addresses: this member's, and those of initial members that never moved.
  */
 export function identify(settings: StartSettings, record: StartRecord): Identity | Rejection {
   const { configuration: stored, incarnationId = NO_INCARNATION } = record;
@@ -199,7 +201,7 @@ export interface StartInfo extends StartRecord, StoredMembership {
   /** The kind of data loss, if other members must supply the data. */
   readonly missingData: RepairCause['kind'] | undefined;
   readonly isRejoinEnabled: boolean;
-  /** Whether the member has listened for an existing cluster for `aeron.cluster.bootstrap.delay`. */
+  /** Whether the member has waited `aeron.cluster.bootstrap.delay` for an existing cluster to contact it. */
   readonly hasListened: boolean;
   /** Whether the running voters have had time to reply. */
   readonly hasWaited: boolean;
@@ -208,7 +210,7 @@ export interface StartInfo extends StartRecord, StoredMembership {
   /** The voters that recently queried this member's log state. */
   readonly probingIds: readonly number[];
   readonly hasJavaMember: boolean;
-  /** The latest term in which there was contact with a leader, or -1. */
+  /** The latest term in which this member heard from a leader, or -1. */
   readonly leadershipTermId: number;
 }
 
@@ -227,8 +229,8 @@ type StartRuleCheck = (info: StartInfo) => StartPlan | false | undefined;
 const WAIT = { action: 'wait' } as const;
 
 const OWN_INCARNATION_RULES = {
-  // A sole voter first listens for other members, in case its disk reverted to a state from before they were added. Any
-  // other member discovers them when it requests votes.
+  // A sole voter first waits to be contacted, in case its disk reverted to a state from before other members were
+  // added. A member that is not the sole voter discovers added members when it requests votes.
   ALONE: (info) => !info.hasListened && isAlone(info) && WAIT,
   OWN_INCARNATION: ({ incarnationId = NO_INCARNATION, missingData }) =>
     incarnationId !== NO_INCARNATION && { action: missingData === undefined ? 'continue' : 'repair', incarnationId },
@@ -256,8 +258,8 @@ const NEW_INCARNATION_RULES = {
       startedPeer && { action: 'join', incarnationId: startedPeer.incarnationId, initialDiskIds }
     );
   },
-  // The incarnation started without this disk. An earlier disk of this member may have voted in it, so the member is
-  // treated as if it had lost its disk.
+  // The incarnation started without this member's current disk. The member may have voted in it with an earlier disk,
+  // so it is treated as if it had lost its disk.
   LATE_DISK: (info) => {
     const { incarnationId } = startedFromSameSource(info)[0] ?? {};
     const hasRunningQuorum =
@@ -267,7 +269,7 @@ const NEW_INCARNATION_RULES = {
       hasRunningQuorum && { action: info.isRejoinEnabled ? 'repair' : 'join', incarnationId }
     );
   },
-  // Other members started an incarnation from the same backup. If a quorum of restored disks took no part in that
+  // Other members started an incarnation from the same backup. If a quorum of the restored members took no part in that
   // start, the incarnation stems from an earlier restore, and the member refuses to start. Otherwise the member waits.
   EARLIER_RESTORE: (info) => {
     const [startedPeer] = startedFromSameSource(info);
@@ -283,7 +285,7 @@ const NEW_INCARNATION_RULES = {
     const { ids } = votersOf(configuration, memberId);
     const initialDiskIds = readyDiskIds(info);
     // A voter that probed this member but did not reply may be busy storing an incarnation id that it chose. Include it
-    // in the search for the lowest member id, so that this member does not choose a second id.
+    // in the search for the lowest member id, so that this member does not choose a second incarnation id.
     const unreachableIds = probingIds.filter((id) => !probeReplies.some((disk) => disk.memberId === id));
     const restoredIds = probeReplies.filter((disk) => disk.sourceId === origin?.sourceId).map((disk) => disk.memberId);
     const isFirst = [...unreachableIds, ...restoredIds].every((id) => id > memberId);
@@ -303,8 +305,8 @@ const NO_INCARNATION_RULES = {
     info.probeReplies.some(({ incarnationId }) => incarnationId !== NO_INCARNATION) &&
     withIncarnation(info, 'join', info.diskId),
   LISTENING: ({ hasListened, incarnationId }) => incarnationId === undefined && !hasListened && WAIT,
-  // Another cluster contacted this member. Refuse to start, but first give the configured members time to reply. The
-  // rule is skipped after a known membership change, because the member then waits for the new voters.
+  // Another cluster contacted this member. Refuse to start, but first give the configured members time to reply. If
+  // this member knows of a membership change, skip this rule, because it then waits for the new voters.
   CLAIMED: ({ configuration, hasWaited, incarnationId, foreignMemberAddress }) =>
     incarnationId === undefined &&
     foreignMemberAddress !== undefined &&
@@ -329,12 +331,12 @@ export function planStart(info: StartInfo): StartPlan & { readonly row: StartRul
     const plan = decide(info);
     return plan ? { ...plan, row: row as StartRule } : [];
   });
-  return plans[0] as (typeof plans)[number]; // the last row of each table always applies
+  return plans[0] as (typeof plans)[number]; // the last rule of each table always returns a plan
 }
 
 /**
- * Whether the member may bootstrap. One that knows of an existing cluster may not, and withholds its disk id so that
- * the others can't either.
+ * Whether the member may bootstrap a cluster. A member that knows of an existing cluster may not. It also withholds its
+ * disk id, which stops the other members from bootstrapping.
  */
 export function mayBootstrap(record: StartRecord): boolean {
   const hasSeenChange = !awaitsIncarnation(record) && record.configuration?.changeTermId !== NULL_VALUE;
@@ -342,9 +344,9 @@ export function mayBootstrap(record: StartRecord): boolean {
 }
 
 /**
- * Whether the existing incarnation may have lost a quorum of its disks. That is the case if this disk is new, and the
- * new disks together are enough for a quorum. A disk that is being repaired counts as new until it has caught up. But
- * it does not count if the leader of the latest term still runs, because that leader has all entries.
+ * Whether a quorum of the existing incarnation's members may have lost their disks. That is the case if this member's
+ * disk is empty, and the members with empty disks form a quorum. A member under repair counts as empty until it has
+ * caught up, unless the leader of the latest term is still running, because that leader has all entries.
  */
 function hasLostMajority(info: StartInfo): boolean {
   const { configuration, diskId, probeReplies, hasJavaMember, incarnationId, missingData, leadershipTermId, memberId } =
@@ -360,9 +362,9 @@ function hasLostMajority(info: StartInfo): boolean {
   ) {
     return false;
   }
-  // An empty disk without an incarnation id is not always a lost disk. At a bootstrap, the initial members store the id
-  // at different times, and this member may just be late. The member checks for that case by recomputing the id from
-  // the disk ids.
+  // An empty disk without an incarnation id is not always a lost disk. At a bootstrap, the initial members store the
+  // incarnation id at different times, and this member may just be late. To detect that case, recompute the incarnation
+  // id from the disk ids.
   const beforeBootstrap = {
     probeReplies: probeReplies.map((disk) => ({ ...disk, incarnationId: NO_INCARNATION })),
     hasJavaMember,

@@ -23,7 +23,7 @@ type ReadView = Pick<ConsensusView, 'commitPosition' | 'leaderMemberId' | 'leade
 };
 
 export interface Read {
-  /** The end of the leader's log when the read arrived. It is never before the first entry of the term. */
+  /** The end of the leader's log when the read arrived. It is never before the first entry of the leader's term. */
   readonly logPosition: number;
   readonly payload: Uint8Array;
 }
@@ -88,11 +88,12 @@ export class ReadRules<Query extends Read> {
   }
 
   /**
-   * Sends a heartbeat if one is due, and releases reads in order. If the member no longer leads the term of the waiting
-   * reads, it drops them, and their clients retry them with the next leader.
+   * Sends a heartbeat if a read needs one, and releases reads in order. If the member is no longer leader in the term
+   * of the waiting reads, it drops them, and their clients retry with the next leader.
    *
-   * @param release gets a read that may be served. Like `divert`, it returns false to get the read again later.
-   * @param divert may take a read that has no quorum yet, to append it to the log.
+   * @param release is called with a read that may be served. It returns false to be called with the same read later.
+   * @param divert is called with a read whose heartbeat has no quorum yet. It returns true if it appended the read to
+   *   the log instead, or false to leave it waiting.
    * @returns the work count.
    */
   poll(nowMs: number, release: (query: Query) => boolean, divert: (query: Query) => boolean): number {
@@ -141,7 +142,7 @@ export class ReadRules<Query extends Read> {
   }
 }
 
-/** Counts the acknowledged heartbeats of one term. */
+/** Tracks which heartbeat rounds a quorum has acknowledged, within one leadership term. */
 export class ReadBarrier {
   /** The last heartbeat round (sequence number) that each follower acknowledged. */
   readonly #acknowledgedRounds: Map<number, number>;

@@ -15,7 +15,9 @@ export class Elector {
   randomDelayMs = 0;
   /** The leader that stepped down voluntarily, or -1. Candidates do not wait for its canvass message. */
   stoppedLeaderId = NULL_VALUE;
-  /** The empty terms skipped so far, up to `termId`, as reported by the Java leader of `leadershipTermId`. */
+  /**
+   * The empty terms that this member has skipped, up to `termId`. The Java leader of `leadershipTermId` reported them.
+   */
   skippedTerms: { readonly leadershipTermId: number; readonly termId: number } | undefined;
   /** The reason why the member rejects the leader of a term. */
   rejection: { readonly leadershipTermId: number; readonly reason: MessageText } | undefined;
@@ -37,13 +39,15 @@ export class Follower {
   /** End of the leader's log, as last reported. */
   leaderPosition: number;
   leaderCommitPosition: number;
-  /** A `replayLog` is running. */
+  /** Whether a `replayLog` effect is in progress. */
   isReplaying = false;
   /** The endpoint at which this member receives the leader's replay. */
   catchupEndpoint = '';
-  /** The leader's position when the live log was added to the replay. Undefined until then. */
+  /**
+   * The leader's position when this member started to merge its catch-up replay with the live log. Undefined before.
+   */
   mergePosition: number | undefined;
-  /** A client sent this member a message since its last report. */
+  /** Whether a client has sent this member a message since its last position report to the leader. */
   hasClientContact = false;
 
   constructor(message: NewLeadershipTerm, copyStopPosition = NULL_VALUE) {
@@ -65,11 +69,11 @@ export class FollowerProgress {
   reportedPosition = NULL_VALUE;
   /** Whether the follower reads the log of this term. */
   hasJoined = false;
-  /** Whether the follower reads the log from a replay. */
+  /** Whether the follower is catching up from a replay of the leader's archive. */
   isCatchingUp = false;
   isDegraded = false;
   diskLevel: DiskLevel = DISK_OK;
-  /** Whether the follower replays the log or takes a snapshot. */
+  /** Whether the follower is replaying the log or taking a snapshot. */
   isBusy = false;
   /** The log position in the last `NewLeadershipTerm` sent to the follower. Its catch-up must reach this position. */
   announcedPosition = 0;
@@ -86,7 +90,9 @@ interface PendingTransfer extends TransferLeadership {
   /** The reason why the leader started the transfer automatically. It is undefined if the transfer was requested. */
   readonly transferReason: MessageText | undefined;
   readonly deadlineMs: number;
-  /** The new configuration, if the term ends with a membership change. The leader is then its own transferee. */
+  /**
+   * The new configuration, if the term ends with a membership change. The leader then transfers leadership to itself.
+   */
   readonly configuration?: Configuration;
 }
 
@@ -103,17 +109,17 @@ export class Leader {
   readonly clientIsolation = new ClientIsolation();
   /** The position up to which the leader has published. Followers may record entries before the leader does. */
   publishedPosition = 0;
-  /** The commit position at the last `quorumLagging`. */
+  /** The commit position at the time of the last `quorumLagging` report. */
   reportedCommitPosition = NULL_VALUE;
   /** Undefined until the log publication is open. */
   logSessionId: number | undefined;
-  /** A `replayLog` is running. */
+  /** Whether a `replayLog` effect is in progress. */
   isReplaying = false;
-  /** An `appendTermEvent` is running. */
+  /** Whether an `appendTermEvent` effect is in progress. */
   isAppendingTerm = false;
   /** Set during a leadership transfer, while the leader appends nothing and waits for a transferee to catch up. */
   pendingTransfer: PendingTransfer | undefined;
-  /** The time of the next attempt to transfer leadership because another member would be a better leader. */
+  /** When the leader next tries to transfer leadership to a member that would be a better leader. */
   transferAtMs: number | undefined;
 
   constructor(termBaseLogPosition: number, isStartup: boolean, followers: readonly FollowerProgress[]) {
@@ -143,7 +149,7 @@ const MIN_LATE_COUNT = 3;
 export class DiskLatencyTracker {
   /** The leader's disk latency for the last sampled entry. */
   ownMs = 0;
-  /** Whether the leader's disk was much slower than the others for most entries of the last period. */
+  /** Whether the leader's disk was much slower than the followers' disks for most entries of the last `PERIOD_MS`. */
   isLeaderSlower = false;
   #entry: { readonly position: number; readonly appendedMs: number; othersMs?: number } | undefined;
   #endPosition = Number.POSITIVE_INFINITY;

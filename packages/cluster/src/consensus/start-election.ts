@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A member leaves its term when it loses its leader, its followers or its log. */
+/** Starts an election when a member loses contact with its leader or followers, or can no longer use its log. */
 import type { MessageText } from '@aeron/core/internal';
 import type { ConflictingSuffix } from './compare-with-leader.ts';
 import type { Member } from './member.ts';

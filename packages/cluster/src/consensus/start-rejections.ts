@@ -89,7 +89,7 @@ export const REJECTIONS = {
 export interface Rejection {
   readonly action: 'reject';
   readonly code: keyof typeof REJECTIONS;
-  /** Pairs of the form `name=value`. */
+  /** The values for the error message, as `name=value` pairs. */
   readonly details: string;
 }
 

@@ -35,15 +35,15 @@ export const ELECTION_STATES = {
   LEADER_REPLAY: 6,
   /** The services join the new log. */
   LEADER_INIT: 7,
-  /** Appends the first entry of the term. */
+  /** The new leader appends the first entry of its term. */
   LEADER_READY: 8,
-  /** Copies earlier terms from the leader's archive. */
+  /** The follower copies the log of earlier terms from the leader's archive. */
   FOLLOWER_LOG_REPLICATION: 9,
   /** The follower has the whole log before the leader's term, and applies the committed part. */
   FOLLOWER_REPLAY: 10,
   FOLLOWER_CATCHUP_INIT: 11,
   FOLLOWER_CATCHUP_AWAIT: 12,
-  /** Reads the leader's replay until it merges with the live log. */
+  /** The follower reads a replay from the leader's archive until that replay merges with the live log. */
   FOLLOWER_CATCHUP: 13,
   FOLLOWER_LOG_INIT: 14,
   FOLLOWER_LOG_AWAIT: 15,

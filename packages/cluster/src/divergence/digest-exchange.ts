@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Collects the other members' digests, to compare them with this member's digests. Each member sends its newest digest.
- * A receiver that has already reached that position responds with its own digest. So of any two members, the one that
- * reaches a position later starts their comparison.
+ * A receiver that has already reached that position responds with its own digest. So the comparison between two members
+ * is started by whichever reaches the position later.
  */
 import type { Voters } from '../consensus/configuration.ts';
 import { findMismatch, matches, type ServiceDigest } from './service-digest.ts';
 
 /**
- * The number of recent digests to retain, which covers about two minutes under load. A member that lags by more is
- * compared once it has caught up.
+ * The number of recent digests to retain, which covers about two minutes under load. A member that lags further behind
+ * is compared once it has caught up.
  */
 const KEPT_DIGESTS = 256;
 const KEPT_SNAPSHOTS = 8;
@@ -116,8 +116,8 @@ export class DigestExchange {
       const own = { ...digest, memberId: this.#memberId, isRebuilding: this.isRebuilding };
       const comparison = new Comparison(own, this.#voters);
       const last = digests.recent.at(-1);
-      // The hashes restart at each snapshot, even a failed one. The last comparison before the restart is kept, because
-      // the new hashes do not cover it.
+      // The hashes are reset at each snapshot, even a failed one. Keep the last comparison from before the reset,
+      // because the new hashes do not cover those entries.
       if (last?.ownDigest.logPosition === startPosition) {
         pushBounded(digests.snapshots, last, KEPT_SNAPSHOTS);
       }
@@ -147,7 +147,7 @@ export class DigestExchange {
     return comparison;
   }
 
-  /** Queries the members that have not responded, if a retry is due. */
+  /** Resends this member's digest to the members that have not responded, once the retry delay has elapsed. */
   requestMissing(comparisons: readonly Comparison[], nowNs: number, links: Links): void {
     for (const comparison of comparisons) {
       if (nowNs >= comparison.dueNs) {
@@ -196,7 +196,7 @@ export class Comparison {
   isMismatched = false;
   /** Whether a majority of the voters has the same digest. */
   isConfirmed = false;
-  /** The time at which to query the awaited members. */
+  /** When to next query the members that have not responded. */
   dueNs = Number.NEGATIVE_INFINITY;
   readonly #completedIds = new Set<number>();
   #voters!: Voters;
@@ -227,8 +227,8 @@ export class Comparison {
   }
 
   /**
-   * Records a member's response. It replaces any earlier digest of that member, which dates from before the member
-   * replayed its log.
+   * Records a member's response. If that member already sent a digest, it has since replayed its log, so the new digest
+   * replaces the old one.
    *
    * @param other the member's digest; undefined if it has none.
    * @returns whether the member is a voter.

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The common format in which all differences between members are reported. */
+/** Builds the errors that report a divergence between members, all in the same format. */
 import { formatVersion } from '@aeron/codecs/internal';
 import { AeronError, type MessageText, withFields } from '@aeron/core/internal';
 
 /**
- * Builds the error for a divergence between two members. Differing application versions come first, as the likely
- * cause. The message is short, because it must fit into a counter's label.
+ * Builds the error for a divergence between two members. If their application versions differ, the message says so
+ * first, because that is the likely cause. The message is short, because it must fit into a counter's label.
  */
 export function divergenceError(finding: MessageText, ownVersion: number, otherVersion: number): AeronError {
   if (ownVersion === otherVersion) {

@@ -5,7 +5,7 @@
  * the meantime, the service continues with the log.
  */
 
-/** The maximum hold time. The digest comparison has no result while too many members are down or lagging. */
+/** The maximum time to defer responses. The digest comparison can't finish while too many members are down or lag. */
 const MAX_HOLD_NS = 2e9;
 
 export class ResponseHold {
@@ -15,7 +15,7 @@ export class ResponseHold {
    */
   failedPosition = 0;
   releasedPosition = 0;
-  /** Set by `RollbackGuard` to hold all responses. */
+  /** Set by `RollbackGuard` to defer all responses. */
   isBlocked = false;
   #deadlinePosition = 0;
   #deadlineNs = 0;

@@ -29,7 +29,10 @@ export const DIFFERENCES = {
 
 export type Difference = keyof typeof DIFFERENCES;
 
-/** Compares two digests of the same log range. Ignores responses if the roles differ and a service reads its role. */
+/**
+ * Compares two digests of the same log range. If the members had different roles and a service reads its role, the
+ * response hashes are not compared.
+ */
 function compareDigests(a: ServiceDigest, b: ServiceDigest): Difference | undefined {
   const isCompared: Record<Difference, boolean> = {
     entryHash: true,
@@ -41,15 +44,15 @@ function compareDigests(a: ServiceDigest, b: ServiceDigest): Difference | undefi
 }
 
 /**
- * Finds a difference that raises an alarm even without a majority. Responses are ignored if a service reads its member
- * id, because they may contain that id.
+ * Finds a difference between two digests that must be reported even if neither digest has a majority. Response hashes
+ * are ignored if a service reads its member id, because responses may contain that id.
  */
 export function findMismatch(a: ServiceDigest, b: ServiceDigest): Difference | undefined {
   const difference = compareDigests(a, b);
   return difference === 'responseHash' && (a.usesMemberId || b.usesMemberId) ? undefined : difference;
 }
 
-/** Whether `other` confirms `own`, including its snapshot. */
+/** Whether the digest `other` agrees with `own`. If `own` has a snapshot hash, `other` must confirm that too. */
 export function matches(other: ServiceDigest, own: ServiceDigest): boolean {
   return findMismatch(own, other) === undefined && (!own.hasSnapshot || haveComparableSnapshots(own, other));
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Sets of positions in a file. A list of ranges is sorted, and no two of them overlap. */
+/** Operations on lists of byte ranges in a file. Each list is sorted, and its ranges do not overlap. */
 import { type MessageText, withFields } from '@aeron/core/internal';
 
 export interface ByteRange {

@@ -44,18 +44,21 @@ export interface ClusterMarkFileInfo extends Pick<MarkFileOptions, 'logger' | 's
   /** Set only for a CONTAINER. */
   readonly serviceId: number;
   readonly markDirectory: string;
-  /** Whether the directory is known to be this member's. If so, a wrong type or version is overwritten as corrupt. */
+  /**
+   * Whether the directory is known to belong to this member. If so, a mark file with the wrong component type or
+   * version is treated as corrupt, and is overwritten.
+   */
   readonly isOwn?: boolean;
   readonly errorBufferLength: number;
   /** Page size of the media driver, in bytes. */
   readonly filePageSize: number;
 }
 
-/** Bytes before the error log. */
+/** The length in bytes of the header, which the error log follows. */
 const HEADER_LENGTH = 8192;
-/** A mark file's length is rounded up to a multiple of this. It also works on systems with larger pages. */
+/** A mark file's length is rounded up to a multiple of this. The value also works on systems with larger pages. */
 export const FILE_PAGE_SIZE = 4096;
-/** The offset of the marker that shows that the file is locked. It follows all of Java Aeron's header fields. */
+/** The offset of the field that marks the file as locked. The field comes after all of Java Aeron's header fields. */
 const LOCK_MARK_OFFSET = 120;
 /** The version value that tells waiting tools that startup failed. */
 const FAILED_VERSION = -1;
@@ -64,7 +67,9 @@ const FAILED_VERSION = -1;
 const OLD_LAYOUT = layoutFrom(0);
 const LAYOUT: MarkFileLayout = layoutFrom(CLUSTER_MARK_SCHEMA.header.length);
 
-/** Returns the name of a mark file (`dat`), or of the link file that holds its directory (`lnk`). */
+/**
+ * Returns the name of a mark file (`dat`), or of the link file that contains the mark file's directory path (`lnk`).
+ */
 export function clusterMarkFileName(component: ClusterComponent, serviceId: number, extension: 'dat' | 'lnk'): string {
   return component === 'CONTAINER' ? `cluster-mark-service-${serviceId}.${extension}` : `cluster-mark.${extension}`;
 }
@@ -116,7 +121,7 @@ export function linkClusterMarkFile(
   updateMarkFileLink(files, linkPath, clusterDirectory, markDirectory);
 }
 
-/** The candidate term that old releases kept in the mark file, or -1. It initialises a new node state. */
+/** The candidate term that old Java releases kept in the mark file, or -1. It initialises a new node-state.dat. */
 export function candidateTermOfMarkFile({ buffer }: Pick<MarkFile, 'buffer'>): number {
   const { componentType, candidateTermId } = new MarkFileHeaderFlyweight().wrap(buffer, 0);
   return componentType === ClusterComponentType.UNKNOWN ? -1 : candidateTermId; // a new file has no owner yet

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Iterates over the blocks of one copy of a file, in large reads, and detects corruption. See
- * docs/internals/recovery.md#service-files.
+ * Iterates over the blocks in one member's copy of a service file, and detects corruption. It reads in large chunks.
+ * See docs/internals/recovery.md#service-files.
  */
 import { readAroundBadSectors } from '@aeron/archive/internal';
 import { type Files, type Task, toError, withOpenFile } from '@aeron/core/internal';
@@ -11,14 +11,16 @@ import { checksumsDiffer, FILE_BLOCK_HEADER_BYTES, type FileBlockHeader, FileWin
 /** The maximum number of bytes that an archive sends for one request. */
 const READ_LENGTH = 512 * 1024;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
-/** The step name that a task yields before local disk I/O. Unlike other steps, it does not mean waiting. */
+/**
+ * The step name that a task yields before local disk I/O. Unlike other steps, it doesn't mean that the task is waiting.
+ */
 export const DISK_STEP = 'USE_DISK';
 
-/** A range of whole blocks, with the file's checksums at both ends of the range, where they are known. */
+/** A byte range that starts and ends at block boundaries. It has the file's checksum at each end, if that is known. */
 export interface BlockRange extends ByteRange {
   readonly previousChecksum?: number | undefined;
   readonly checksum?: number | undefined;
-  /** Whether the range has blocks of another incarnation. Such blocks look intact. */
+  /** Whether the range has blocks that another cluster incarnation wrote. Such blocks pass their own checksum test. */
   readonly isForeign?: boolean | undefined;
 }
 
@@ -27,7 +29,7 @@ export interface IntactRange extends FileBlockHeader {
   readonly bytes: Uint8Array;
 }
 
-/** Reads from one copy of a file. It returns fewer than `length` bytes only at the end of the copy. */
+/** Reads from one copy of a file. It returns fewer than `length` bytes only at the end of the file. */
 export type ReadBytes = (position: number, length: number) => Task<Uint8Array>;
 
 export function readerOfPath(files: Files, path: string): ReadBytes {
@@ -42,7 +44,7 @@ export function readerOfPath(files: Files, path: string): ReadBytes {
   };
 }
 
-/** The parts of a block range that are in none of the given ranges. */
+/** Returns the parts of `blockRange` that none of `ranges` covers. */
 export function blockRangesOutside(blockRange: BlockRange, ranges: readonly ByteRange[]): BlockRange[] {
   return subtractRanges(blockRange, ranges).map(({ from, to }) => ({
     ...blockRange,
@@ -54,19 +56,19 @@ export function blockRangesOutside(blockRange: BlockRange, ranges: readonly Byte
 }
 
 export class FileBlockReader {
-  /** Why the file ended before the limit, if it did. */
+  /** The reason why the file could not be read up to `limit`, or undefined if there was no such failure. */
   problem: string | undefined;
   readonly #name: string;
   readonly #read: ReadBytes;
   readonly #limit: number;
   #copyEnd: number;
   #window: FileWindow;
-  /** The read-ahead that runs while the current window is verified. */
+  /** The read of the next chunk, which runs while the blocks in `#window` are verified. */
   #readAhead: { readonly position: number; readonly finish: () => Task<Uint8Array> } | undefined;
   /** The range that the last search for a block header skipped. */
   #skippedRange: ByteRange = { from: 0, to: 0 };
 
-  /** @param limit the end of a block. Nothing is read after it. */
+  /** @param limit the position at which reading stops. It must be the end of a block. */
   constructor(name: string, read: ReadBytes, limit: number) {
     this.#name = name;
     this.#read = read;
@@ -123,7 +125,7 @@ export class FileBlockReader {
     return this.#skippedRange.from <= position && position < this.#skippedRange.to;
   }
 
-  /** Loads a range into the window, up to the end of the file. */
+  /** Loads the bytes from `from` to `to` into `#window`. Stops early at the end of the file. */
   *#load(from: number, to: number): Task<void> {
     const window = this.#window;
     const isWithin = window.from <= from && from <= window.to;
@@ -187,7 +189,7 @@ export interface FoundCorruption {
   readonly problem: string;
 }
 
-/** Verifies block ranges of a copy, by the same rules as `FileWindow.split`. */
+/** Finds the corrupt blocks in the given ranges of a file, by the same rules as `FileWindow.split`. */
 export function* findCorruption(
   name: string,
   read: ReadBytes,

@@ -2,10 +2,10 @@
 /**
  * A file of a service is a sequence of blocks, one for each append. See docs/internals/recovery.md#service-files.
  *
- *     u32 length with the header | u32 checksum of the previous block | u32 checksum | u32 check of the header | bytes
+ * u32 length with the header | u32 checksum of the previous block | u32 checksum | u32 check of the header | bytes
  *
- * The checksum is a CRC-32 of the bytes, which starts from the file's name, the position and the previous checksum. So
- * a block can be verified alone, and its checksum is also that of the whole file up to its end.
+ * The checksum is a CRC-32 of the bytes, seeded with the file's name, the block's position and the previous checksum.
+ * So each block can be verified on its own, and its checksum also covers all earlier blocks of the file.
  */
 import { updateCrc32 } from '@aeron/archive/internal';
 import { mixHashString, mixHashWord } from '@aeron/core/internal';
@@ -54,7 +54,7 @@ function headerChecksum(seed: number, length: number, checksum: number): number 
   return mixHashWord(mixHashWord(seed, length), checksum) >>> 0;
 }
 
-/** Writes the header of a block appended after the prefix `after`. @returns the new block's checksum. */
+/** Writes the header of a new block. `after` is the file's state before the append. @returns the block's checksum. */
 export function writeHeader(
   header: DataView,
   nameHash: number,
@@ -75,7 +75,7 @@ export function writeHeader(
   return checksum;
 }
 
-/** A buffer with an unverified range of a file. All positions are file offsets. */
+/** An in-memory range of a file, whose blocks are not verified yet. All positions are file offsets. */
 export class FileWindow {
   readonly from: number;
   readonly to: number;
@@ -109,7 +109,7 @@ export class FileWindow {
       : undefined;
   }
 
-  /** Like `headerAt`, but the whole block must be within this window and be intact. */
+  /** Like `headerAt`, but the block's data must also be inside this window and match its checksum. */
   blockAt(position: number, limit: number): FileBlockHeader | undefined {
     const header = this.headerAt(position, Math.min(limit, this.to));
     if (header === undefined) {
@@ -153,8 +153,8 @@ export class FileWindow {
   }
 
   /**
-   * Splits a range into blocks that cover it without gaps. If a block's checksum does not continue from the preceding
-   * blocks, those preceding blocks are from another incarnation, and count as corrupt.
+   * Splits a range into blocks that cover it without gaps. If a block's `previousChecksum` differs from the checksum of
+   * the block before it, the preceding blocks are from another incarnation, and count as corrupt.
    *
    * @param lastChecksum the checksum of the file up to `to`, if it is known.
    */

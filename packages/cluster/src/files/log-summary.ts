@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The summary that a member keeps of its log after a purge, so that a backup can tell progress from a rollback. See
- * docs/internals/recovery.md#backups.
+ * A list of the log's recent terms, which survives a purge of the log. A backup uses it to detect whether the log has
+ * grown or was rolled back. See docs/internals/recovery.md#backups.
  *
  * The summary needs no separate sync. It is stored with each change of the member's record, and a snapshot changes that
  * record. After a crash, the replay finds the later terms again.
  */
 import type { StoredNames } from '@aeron/core/internal';
 
-/** Limits the list so that it fits into one message at the minimum term length. */
+/** Limits the list of terms, so that it fits into one message even with the minimum term buffer length. */
 const MAX_TERM_COUNT = 200;
 
 /**

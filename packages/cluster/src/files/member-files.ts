@@ -68,7 +68,7 @@ interface PlannedChange {
   readonly record: MemberRecord;
   /** The files that are not durable yet, in the order in which they are written. */
   readonly names: FileName[];
-  /** Whether the record's first copy is on disk and in effect, so that the change can no longer be abandoned. */
+  /** Whether the record's first copy is on disk. From then on, the change is in effect and can't be abandoned. */
   isCommitted: boolean;
   /** The background sync of `names[0]`, once it has started. */
   sync?: FileSync | undefined;
@@ -79,11 +79,11 @@ interface PlannedChange {
 export interface MemberFilesOptions {
   /** Whether lost data may be copied from other voters, if there are any. */
   readonly canRepair: boolean;
-  /** Returns the member's id and configuration, or undefined if not known yet. Backups and tools omit this option. */
+  /** Returns the member's id and configuration, or undefined if not known yet. Backups and tools omit this callback. */
   readonly identify?: (found: MemberRecord) => StoredMembership | undefined;
-  /** The term that old releases kept in the mark file. It is used if the directory has no node state. */
+  /** The candidate term that old Java releases kept in the mark file. It is used if there is no node-state.dat. */
   readonly initialTermId?: number;
-  /** Gets a warning for each file that was restored. */
+  /** Receives a warning for each corrupt file that was repaired. */
   readonly onError: (error: Error) => void;
   /**
    * Receives the task that rewrites the files at startup, so that the caller can run it step by step without blocking.
@@ -104,7 +104,7 @@ export class MemberFiles {
   readonly #logFile: MemoryFile;
   #record: MemberRecord;
   #commitPosition: number;
-  /** The open record file to which the commit position is written until the next sync; 'failed' after an error. */
+  /** The open record copy that receives commit position updates until the next sync, or 'failed' after an error. */
   #commitFile: OpenFile | 'failed' | undefined;
   #commitCopy: FileName = FIRST_COPY;
   /** The copies of the record, in the order in which a change writes them. */
@@ -114,13 +114,14 @@ export class MemberFiles {
   /** Whether the last change failed, and so may have reached only some of the files. */
   #hasFailed = false;
   /**
-   * The change being synced in the background. Only the record's first copy is known to have its generation. If the
-   * change is committed, `#record` already holds it.
+   * The change that is being synced in the background. Its generation is guaranteed to be only in the record's first
+   * copy. Once the change is committed, `#record` holds it.
    */
   #asyncChange: PlannedChange | undefined;
 
   /**
-   * Verifies, restores or creates the files. @throws AeronError FILE_ACCESS if unrepairable; any error from `identify`.
+   * Verifies, repairs or creates the files. @throws AeronError FILE_ACCESS if they can't be repaired; any error from
+   * `identify`.
    */
   constructor(
     { clock, files, host }: Pick<Platform, 'clock' | 'files' | 'host'>,
@@ -157,7 +158,10 @@ export class MemberFiles {
     return this.#record.vote.candidateTermId;
   }
 
-  /** Stores a vote, unless the term is not higher. Within an `editLog` callback, it becomes part of that change. */
+  /**
+   * Stores a vote if its term is higher than the stored one. Inside an `editLog` callback, the vote is stored
+   * atomically with that change.
+   */
   propose(candidateTermId: number, logPosition: number, nowMs: number): void {
     if (candidateTermId > this.candidateTermId) {
       // Ensure a different timestamp, which `recoverRecord` uses to distinguish a new vote from corruption.
@@ -212,7 +216,7 @@ export class MemberFiles {
   }
 
   /**
-   * Syncs the commit position in the background. It alternates between the record's two copies, in case one is corrupt.
+   * Syncs the commit position in the background. Calls alternate between the record's copies, in case one gets corrupt.
    */
   syncCommit(): void {
     try {
@@ -228,7 +232,7 @@ export class MemberFiles {
 
   /**
    * Changes the record, atomically and durably. It blocks for one sync of each file, so a running member uses it only
-   * for changes that leave recording.log and the vote alone.
+   * for changes that modify neither recording.log nor the vote.
    *
    * @param editLog changes `recordingLog` in the same atomic step.
    */
@@ -253,8 +257,8 @@ export class MemberFiles {
     const firstCopy = names.splice(0, 1);
     if (names.includes(NODE_STATE_FILE_NAME)) {
       // Sync node-state.dat concurrently with the first copy, so that the vote survives the loss of either file. That
-      // is safe: the vote is in one sector, which can't be torn, and a vote without the rest of the change does no
-      // harm.
+      // is safe: the vote fits into one disk sector, so it is written atomically, and it is harmless if only the vote
+      // reaches the disk.
       names.unshift(...names.splice(names.indexOf(NODE_STATE_FILE_NAME), 1));
       this.#advanceChange(change, names.length - 1);
     }
@@ -287,7 +291,7 @@ export class MemberFiles {
 
   /**
    * Like `change`, but it does not block the thread. Without arguments, it stores the edits of `recordingLog`. If
-   * another change is made in the meantime, the task ends when both are durable.
+   * another change is made while the task runs, the task ends when both changes are durable.
    *
    * @throws an I/O error.
    */
@@ -324,7 +328,7 @@ export class MemberFiles {
     this.poll();
   }
 
-  /** Writes and syncs the change's files one at a time, without blocking, except for the last `skipCount`. */
+  /** Writes and syncs all but the last `skipCount` files of the change, one at a time. Never waits for a sync. */
   #advanceChange(change: PlannedChange, skipCount = 0): void {
     for (const { names, record } = change; names.length > skipCount; names.shift()) {
       change.sync ??= this.#writeFile(record, names[0] as FileName, (file) => this.syncTimer.time(file.startSync()));
@@ -369,8 +373,8 @@ export class MemberFiles {
   }
 
   /**
-   * Interrupts a running `storeInBackground` for a newer change. If the background change has its first copy on disk,
-   * that change is committed. Otherwise the background change is abandoned, and the newer change overwrites that copy.
+   * Interrupts a running `storeInBackground` for a newer change. If the record's first copy is already on disk, the
+   * background change is committed. Otherwise it is abandoned, and the newer change overwrites the first copy.
    *
    * @returns the abandoned changes, which the newer change must include.
    */
@@ -402,8 +406,8 @@ export class MemberFiles {
   }
 
   /**
-   * Completes the background change synchronously. The file that is being synced is rewritten, because the result of
-   * that sync is never checked.
+   * Completes the background change synchronously. The file whose sync is in progress is written and synced again,
+   * because the result of the background sync is never checked.
    */
   #completeBackground(): void {
     const change = this.#asyncChange;
@@ -425,7 +429,7 @@ export class MemberFiles {
   }
 
   /**
-   * Restores the first file that differs from the record in memory, which can block for two syncs.
+   * Rewrites the first file that differs from the record in memory. The call can block for two syncs.
    *
    * @returns whether it restored a file. If so, call it again in a later duty cycle.
    */
@@ -591,7 +595,7 @@ export class MemberFiles {
       : this.#withFile(name, 'read', (file) => content.subarray(0, file.read(0, content, 0, content.length)));
   }
 
-  /** Each use reopens the file, because it may have been replaced. */
+  /** Opens the file anew for each use, because it may have been replaced since the last use. */
   #withFile<Result>(name: FileName, mode: 'read' | 'read-write', use: (file: OpenFile) => Result): Result {
     return withOpenFile(this.#files, this.#pathOf(name), mode, use);
   }

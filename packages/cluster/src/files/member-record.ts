@@ -42,17 +42,17 @@ export interface MemberRecord extends StartRecord {
   /** A random id, assigned when the directory's first record is created. */
   readonly diskId: number;
   readonly vote: Vote;
-  /** The terms and snapshots, as recording.log holds them. */
+  /** The content of recording.log, which lists the terms and snapshots. */
   readonly recordingLog: Uint8Array;
   /** Identifies the log's recording. `origin` distinguishes it from recordings with the same id in other archives. */
   readonly logOrigin?: { readonly recordingId: number; readonly origin: string } | undefined;
-  /** The latest term that recording.log has ever had. */
+  /** The highest term id that recording.log has ever contained, even if that term was removed later. */
   readonly latestTermId: number;
   /** The member's log is committed and durable at least up to this position. */
   readonly commitPosition: number;
-  /** The position of the newest snapshots that corruption made unusable. */
+  /** The log position of the newest snapshot set that was lost to corruption. */
   readonly lostSnapshotPosition?: number | undefined;
-  /** The reason why the next start installs the snapshots of another member. */
+  /** If set, the member is repaired from another member's snapshots at its next start. The value gives the reason. */
   readonly repairCause?: RepairCause | undefined;
   /**
    * Whether the log may be missing entries that the member acknowledged. Cleared when the member completes an election.
@@ -63,18 +63,21 @@ export interface MemberRecord extends StartRecord {
    * docs/internals/recovery.md#repairing-a-member.
    */
   readonly pendingCopies: readonly { readonly minRecordingId: number; readonly sessionId: number }[];
-  /** The recordings superseded by another member's snapshots. They are deleted once this member has caught up. */
+  /** The local recordings that another member's snapshots replaced. They are deleted once this member has caught up. */
   readonly retiredRecordingIds: readonly number[];
   /**
-   * The log position at which a majority last disagreed with this member's services, and how many times in a row that
-   * happened. `otherVersion` is an application version in that majority that differed from this member's. See
-   * docs/internals/recovery.md#divergence.
+   * The last time that the state of this member's services differed from a majority's: the log position, and the number
+   * of consecutive divergences. `otherVersion` is set if a member of that majority ran a different application version.
+   * See docs/internals/recovery.md#divergence.
    */
   readonly divergence?:
     | { readonly logPosition: number; readonly count: number; readonly otherVersion?: number | undefined }
     | undefined;
   readonly summary?: StoredSummary | undefined;
-  /** How far cluster time was last found ahead of the wall clocks, and the log position from which it was correct. */
+  /**
+   * The last time that cluster time ran ahead of the wall clocks: by how much, and the log position at which this
+   * ended.
+   */
   readonly timeAhead?: { readonly aheadMs: number; readonly endPosition?: number | undefined } | undefined;
 }
 
@@ -82,7 +85,7 @@ export interface MemberRecord extends StartRecord {
 export interface FoundFiles {
   /** One element for each copy of the record that exists. An element is undefined if its copy is not intact. */
   readonly copies: readonly (MemberRecord | undefined)[];
-  /** A missing file counts as empty. */
+  /** The content of recording.log. It is empty if the file is missing. */
   readonly recordingLog: Uint8Array;
   /** The content of node-state.dat; undefined if it is corrupt. */
   readonly vote: Vote | undefined;
@@ -137,7 +140,8 @@ const commitSlot = AtomicBuffer.allocate(CHECK_OFFSET);
  * Aeron's format override it only where Java Aeron or a tool has changed them.
  *
  * @param diskId the id to use if the directory has no record.
- * @returns the record. It has a `repairCause` if the member may have voted or acknowledged more than the record shows.
+ * @returns the record. It has a `repairCause` if the record may be missing votes or acknowledgements that the member
+ *   has sent.
  */
 export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId: number): MemberRecord {
   const intact = copies.filter((copy) => copy !== undefined).sort((a, b) => b.generation - a.generation);
@@ -190,8 +194,8 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
       `${RECORDING_LOG_NAME} is corrupt, and may have had entries that are missing from the member record`,
     );
   }
-  // A crash tears at most one file. If one copy is corrupt, and another file also contradicts the intact copy, then
-  // more than a crash happened. The intact copy may then be outdated.
+  // A crash leaves at most one file partly written. So if one copy is corrupt, and another file also contradicts the
+  // intact copy, a crash is not the only cause. The intact copy may then be outdated.
   const isConsistent = change !== 'corrupt' && vote?.candidateTermId === record.vote.candidateTermId;
   return isConsistent || intact.length > 1
     ? record
@@ -199,9 +203,9 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
 }
 
 /**
- * Classifies how recording.log differs from the record. This distinguishes corruption from changes by processes that
- * don't know the record. The file is `edited` if a tool sorted it or invalidated whole sets of snapshots. It is
- * `continued` if a Java member appended to it.
+ * Classifies how recording.log differs from the record. This distinguishes corruption from changes by Java Aeron and
+ * its tools, which don't update the record. The file is `edited` if a tool sorted it or invalidated whole sets of
+ * snapshots. It is `continued` if a Java member appended to it.
  */
 export function classifyChange(
   content: Uint8Array,
@@ -218,7 +222,7 @@ export function classifyChange(
   if (isSeeded(stored, onDisk)) {
     return 'seeded';
   }
-  // A member never truncates the file, so a longer file can't be an outdated version.
+  // A member never shortens recording.log, so a file that is longer than the stored content can't be outdated.
   if ((content.length > recordingLog.length || lastTermId(onDisk) > latestTermId) && keepsTerms(stored, onDisk)) {
     return 'continued';
   }
@@ -263,7 +267,7 @@ export function randomId(host: Platform['host']): number {
   return (host.randomInt32() >>> 0) * 2 ** 16 + (host.randomInt32() >>> 16) || 1;
 }
 
-/** Whether this implementation has used the directory. */
+/** Whether the directory contains a member record. Java Aeron never writes one. */
 export function hasMemberRecord(files: Files, directory: string): boolean {
   return COPY_NAMES.some((name) => files.kind(`${directory}/${name}`) !== 'none');
 }
@@ -374,7 +378,7 @@ function isEdited(stored: Entries, onDisk: Entries): boolean {
   return JSON.stringify(expected) === JSON.stringify(onDisk);
 }
 
-/** Reads the membership from a running member's record. That is safe, as only one copy is written at a time. */
+/** Reads the membership from the record. It is safe while the member runs, as only one copy is written at a time. */
 export function storedMembers(files: Files, directory: string) {
   const { memberId, configuration } = readNewestCopy(files, directory) ?? {};
   if (memberId === undefined || configuration === undefined) {

@@ -4,7 +4,7 @@ import type { OpenFile } from '@aeron/core/internal';
 /** The file operations that `RecordingLog` needs. */
 export type EntryFile = Pick<OpenFile, 'length' | 'path' | 'read' | 'syncData' | 'write'>;
 
-/** A file in memory. It collects writes, so that its owner can store all of them together. */
+/** An in-memory file. It buffers writes, so that its owner can write all of them to disk in one step. */
 export class MemoryFile implements EntryFile {
   readonly path: string;
   readonly syncData: () => void;

@@ -20,12 +20,12 @@ import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 export const NODE_STATE_FILE_NAME = 'node-state.dat';
 export const NODE_STATE_FILE_LENGTH = 1024 * 1024;
 
-/** The first entry follows the version of the file. */
+/** The first entry starts after the file's version field. */
 const FIRST_ENTRY_OFFSET = 8;
 const ALIGNMENT = 8;
 const CANDIDATE_TERM_LENGTH = 24;
 const USED_LENGTH = FIRST_ENTRY_OFFSET + 2 * NODE_STATE_FRAME_BLOCK_LENGTH + CANDIDATE_TERM_LENGTH;
-/** The maximum plausible term id. Random bytes almost always exceed it. */
+/** A term id above this limit indicates corruption. Random bytes almost always exceed it. */
 const MAX_TERM_ID = 2 ** 40;
 
 const { templateId: CANDIDATE_TERM } = NODE_STATE_SCHEMA.messages.CandidateTerm;
@@ -41,7 +41,7 @@ export interface Vote {
 
 export const NO_VOTE: Vote = { candidateTermId: -1, logPosition: -1, timestamp: -1 };
 
-/** Encodes node-state.dat. @param length the padded length; by default the result ends with the footer. */
+/** Encodes node-state.dat. @param length the length to pad the result to. By default there is no padding. */
 export function encodeNodeState(vote: Vote, length = USED_LENGTH): Uint8Array {
   const content = AtomicBuffer.allocate(length);
   content.putInt32(NODE_STATE_HEADER_VERSION_OFFSET, CLUSTER_PROTOCOL_VERSION);
@@ -59,7 +59,7 @@ export function decodeNodeState(bytes: Uint8Array): Vote | undefined {
   content.bytes.set(bytes);
   const version = content.getInt32(NODE_STATE_HEADER_VERSION_OFFSET);
   if (version === 0) {
-    return NO_VOTE; // the first start was interrupted
+    return NO_VOTE; // the member's first start was interrupted before it initialised the file
   }
   const offset = findCandidateTerm(content, bytes.length);
   if (offset < 0 || majorVersion(version) !== majorVersion(CLUSTER_PROTOCOL_VERSION)) {

@@ -9,7 +9,7 @@ import { AtomicBuffer } from '@aeron/core/internal';
 
 const RECORDING_LOG_ENTRY_TYPES = { TERM: 0, SNAPSHOT: 1, STANDBY_SNAPSHOT: 2 } as const;
 
-/** A STANDBY_SNAPSHOT is in the archive of a standby node. */
+/** The type of a recording log entry. A STANDBY_SNAPSHOT is stored in the archive of a standby node. */
 export type RecordingLogEntryType = 'TERM' | 'SNAPSHOT' | 'STANDBY_SNAPSHOT';
 
 /** The service id that represents the consensus module. */
@@ -18,14 +18,14 @@ export const CONSENSUS_MODULE_ID = -1;
 /** An entry of the recording log: a leadership term, or the snapshot of a service or of the consensus module. */
 export interface RecordingLogEntry {
   readonly type: RecordingLogEntryType;
-  /** Recording of the log, or of the snapshot. */
+  /** The id of the recording that holds the log or the snapshot. */
   readonly recordingId: number;
   readonly leadershipTermId: number;
   /** The position at which the term begins. */
   readonly termBaseLogPosition: number;
   /** The term's end position, or -1 while the term is open. For a snapshot, the position at which it was taken. */
   readonly logPosition: number;
-  /** Cluster time. */
+  /** The entry's timestamp, in cluster time. */
   readonly timestamp: number;
   /** The service that took the snapshot. -1 for the consensus module, and for a term. */
   readonly serviceId: number;
@@ -120,7 +120,7 @@ const TYPE_ORDER: readonly RecordingLogEntryType[] = ['TERM', 'STANDBY_SNAPSHOT'
 function decodeEndpoint(buffer: AtomicBuffer, offset: number): string {
   const length = buffer.getInt32(offset + RECORDING_LOG_ENTRY_BLOCK_LENGTH);
   if (length < 0 || length > Math.min(MAX_ENTRY_LENGTH, buffer.capacity - offset) - ENDPOINT_OFFSET) {
-    throw new RangeError(`endpoint does not fit: length=${length}`);
+    throw new RangeError(`invalid endpoint length in a recording log entry: length=${length}`);
   }
   return buffer.getAscii(offset + ENDPOINT_OFFSET, length);
 }
@@ -171,7 +171,7 @@ export function snapshotsForQuery(
   return sets.findLast(([module]) => module.logPosition <= logPosition) ?? sets[0] ?? [];
 }
 
-/** The newest snapshot set of each standby, if newer than the local snapshots. Newest first. */
+/** Returns each standby's newest snapshot set, if it is newer than the local snapshots. The newest set comes first. */
 export function standbyCandidates(entries: readonly RecordingLogEntry[], serviceCount: number): SnapshotEntries[] {
   const localPosition = snapshotSets(entries, serviceCount).at(-1)?.[0].logPosition ?? -1;
   const newest = new Map(

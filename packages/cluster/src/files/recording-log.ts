@@ -40,7 +40,7 @@ const OPEN = -1;
 const REMOVED = -1;
 
 export interface NewTerm {
-  /** The recording of the log. All terms are in one recording. */
+  /** The id of the archive recording that holds the log. All terms are in the same recording. */
   readonly recordingId: number;
   readonly leadershipTermId: number;
   readonly termBaseLogPosition: number;
@@ -58,7 +58,7 @@ export class RecordingLog {
   #storedEntries: StoredEntry[];
 
   /**
-   * @param file the file with the entries. A member passes a file in memory, whose changes `MemberFiles` stores.
+   * @param file the file with the entries. A member passes an in-memory file, which `MemberFiles` writes to disk.
    * @throws AeronError FILE_ACCESS if the file is corrupt.
    */
   constructor(file: EntryFile) {
@@ -82,9 +82,9 @@ export class RecordingLog {
   }
 
   /**
-   * Adds an open term, and ends the previous term where the new one begins. Skipped terms, in which no leader was
-   * elected, are filled in as empty terms. If the term is already stored, it is opened again. The method returns once
-   * the change is durable.
+   * Adds a term that has no end position yet, and ends the previous term where the new one begins. Skipped terms, in
+   * which no leader was elected, are filled in as empty terms. If the term is already stored, its end position is
+   * cleared. Returns once the change is durable.
    */
   storeTerm(term: NewTerm): void {
     const last = this.terms.at(-1);
@@ -102,8 +102,8 @@ export class RecordingLog {
     if (last !== undefined) {
       this.#writeLogPosition(last, termBaseLogPosition);
     }
-    // A log without terms begins with term 0. If the member started from a snapshot alone, the log begins with that
-    // snapshot's term.
+    // A log without terms begins with term 0. If the member started from a snapshot without a log, the log begins with
+    // that snapshot's term.
     const firstTermId = last === undefined ? (this.snapshots[0]?.leadershipTermId ?? 0) : last.leadershipTermId + 1;
     for (let id = firstTermId; id < leadershipTermId; id++) {
       this.#append({ ...termEntry(term), leadershipTermId: id, logPosition: termBaseLogPosition });
@@ -131,12 +131,12 @@ export class RecordingLog {
     this.sync();
   }
 
-  /** Adds a snapshot. If it has an invalid entry already, that entry is replaced. */
+  /** Adds a snapshot entry. If the same snapshot already has an invalidated entry, that entry is replaced. */
   appendSnapshot(snapshot: Omit<RecordingLogEntry, 'type' | 'isValid' | 'archiveEndpoint'>): void {
     this.#appendSnapshot({ ...snapshot, type: 'SNAPSHOT', isValid: true, archiveEndpoint: '' });
   }
 
-  /** Adds a snapshot that another archive has, for a later replication. */
+  /** Adds an entry for a snapshot in a standby's archive, so that it can be replicated later. */
   appendStandbySnapshot(snapshot: Omit<RecordingLogEntry, 'type' | 'isValid'>): void {
     this.#appendSnapshot({ ...snapshot, type: 'STANDBY_SNAPSHOT', isValid: true });
   }
@@ -156,7 +156,7 @@ export class RecordingLog {
     this.#remove((entry) => entry.type === 'SNAPSHOT' && entry.recordingId === recordingId);
   }
 
-  /** Removes the snapshots after a log position. Merely invalidating them could be undone by a later validation. */
+  /** Removes the snapshots after a log position. Invalidating them is not enough, as they could be made valid again. */
   removeSnapshotsAfter(position: number): void {
     for (const { type, logPosition, recordingId } of this.entries) {
       if (type === 'SNAPSHOT' && logPosition > position) {
@@ -227,7 +227,9 @@ export class RecordingLog {
     }
   }
 
-  /** Marks entries as removed. Every aligned slot of a large entry is marked, as readers skip one slot at a time. */
+  /**
+   * Marks entries as removed. A large entry is marked in each of its slots, because readers skip one slot at a time.
+   */
   #remove(isRemoved: (entry: RecordingLogEntry) => boolean): void {
     for (const { offset, entry } of this.#storedEntries.filter((stored) => isRemoved(stored.entry))) {
       for (let part = 0; part < entryLength(entry); part += ENTRY_ALIGNMENT) {
@@ -311,7 +313,7 @@ function alignEntry(length: number): number {
 
 /** An entry as tools print it. */
 export interface IndexedEntry extends RecordingLogEntry {
-  /** The index in the file. Removed entries count too. */
+  /** The entry's index in the file, counting removed entries too. */
   readonly entryIndex: number;
 }
 

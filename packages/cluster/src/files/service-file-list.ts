@@ -28,10 +28,12 @@ import {
 } from './file-block-reader.ts';
 import { type FilePrefix, NO_PREFIX } from './file-blocks.ts';
 
-/** A file as a snapshot lists it. The file on the disk may be longer. */
+/** A service file as recorded in a snapshot's file list. The file on disk may have grown since. */
 export interface ListedFile extends FilePrefix {
   readonly name: string;
-  /** The ranges that are no longer verified, repaired or needed. They still count in the file's checksum. */
+  /**
+   * The byte ranges that are no longer needed, so they are not verified or repaired. The checksum still covers them.
+   */
   readonly abandoned: readonly ByteRange[];
 }
 
@@ -47,9 +49,9 @@ type FileKind = 'dat' | 'unverified' | 'needed';
 const NAME_PATTERN = /^[\w.-]{1,100}$/;
 const LINE_PATTERN = /^([\w.-]{1,100}) (\d{1,15}) (\d{1,10})$/;
 const ABANDONED_LINE = /^(\d{1,15})-(\d{1,15})$/;
-/** The version of the list and of the files that it names. */
+/** The format version of the file list, and of the service files in it. */
 const VERSION_LINE = `version=${FORMATS.serviceFile.version}`;
-/** A snapshot splits the file list into entries of about this length, so each fits a message at any term length. */
+/** A snapshot splits the file list into entries of about this many bytes, so that each fits in one message. */
 const ENTRY_LENGTH = 4000;
 const CORRUPTION_TEXT = 'a service file is corrupt';
 const FILES_PER_STEP = 200;
@@ -68,8 +70,8 @@ export function serviceFilesDirectory(clusterDirectory: string, serviceId: numbe
 }
 
 /**
- * The name under which a file is stored on disk. The suffix makes the name `..` harmless. Capital letters are escaped,
- * because some file systems ignore case.
+ * The name under which a file is stored on disk. The extension keeps a file named `..` from escaping the directory.
+ * Capital letters are escaped, because some file systems ignore case.
  */
 export function storedName(name: string, kind: FileKind = 'dat'): string {
   return `${escapeCapitals(name)}.${kind}`;
@@ -96,7 +98,7 @@ function nameOfStem(stem: string): string {
   return stem.replace(/\+([a-z])/g, (_, letter: string) => letter.toUpperCase());
 }
 
-/** Returns and deletes the unverified corruption reports that remote readers of these files sent to the archive. */
+/** Reads and deletes the corruption reports that remote readers of these files sent. The reports are not verified. */
 export function takeCorruptionReports(files: Files, directory: string): { name: string; position: number }[] {
   const path = `${directory}/${CORRUPTION_REPORTS_NAME}`;
   if (files.kind(path) === 'none') {
@@ -160,7 +162,7 @@ export function parseFileList(entry: string, listed: ListedFile[]): void {
   }
 }
 
-/** The ranges of a file that come after the prefix `after` and are not abandoned. */
+/** Returns the file's block ranges that are still needed: those beyond the prefix `after` that are not abandoned. */
 export function neededBlockRanges({ length, checksum, abandoned }: ListedFile, after = NO_PREFIX): BlockRange[] {
   return blockRangesOutside({ from: after.length, to: length, previousChecksum: after.checksum, checksum }, abandoned);
 }
@@ -180,9 +182,9 @@ export function foundText({ corrupt, problem }: FoundCorruption): string {
 }
 
 /**
- * Finds the listed files that are incomplete in a directory. Only files that are unverified or too short are read, and
- * the others are assumed to match. The list therefore must come from a snapshot that was already accepted for this
- * directory.
+ * Finds the listed files that are incomplete in a directory. It reads only files that are marked unverified or are too
+ * short, and assumes that the others match the list. So the list must come from a snapshot that was already accepted
+ * for this directory.
  */
 export function* findIncompleteFiles(
   files: Files,

@@ -16,7 +16,7 @@ export class SyncTimer {
     return this.#runningSync !== undefined;
   }
 
-  /** The latency of the last sync, or the elapsed time of a running sync that takes longer. */
+  /** The latency of the last sync, or the elapsed time of the current sync if that is longer. */
   get syncMs(): number {
     return Math.max(this.#lastNs, this.isRunning ? this.#clock.nanoTime() - this.#startNs : 0) / NS_PER_MS;
   }

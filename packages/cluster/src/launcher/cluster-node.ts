@@ -64,7 +64,7 @@ export type NodePart = (typeof NODE_PARTS)[number];
 export const SINGLE_THREAD_DEFAULTS = {
   'aeron.threading.mode': 'INVOKER',
   'aeron.archive.threading.mode': 'INVOKER',
-  // An idle driver may delay heartbeats by this long to batch them, because each one also wakes a peer.
+  // An idle driver may delay heartbeats by this long to batch them, because each heartbeat wakes up a peer.
   'aeron.driver.dormant.park.period': '50ms',
 } as const;
 
@@ -86,7 +86,7 @@ export interface ClusterNodeOptions {
   readonly errorHandler?: ErrorHandler | undefined;
   /** Receives the log messages and the errors of all components. */
   readonly logger: ComponentLogger;
-  /** Aborts a new member's wait for its cluster. */
+  /** Aborts the launch while a new member is waiting for its cluster. */
   readonly signal?: AbortSignal;
   /** Awaited before each start of the consensus module, so that services in another thread can restart with it. */
   readonly beforeModuleStart?: () => Promise<void>;
@@ -116,7 +116,7 @@ export async function launchNode(options: ClusterNodeOptions): Promise<RunningNo
   closed.catch(() => undefined); // the caller may attach its handler later
   let transfer: Promise<void> | undefined;
   const prepareClose = async (): Promise<void> => {
-    // On a follower `transfer` stays undefined, so a later `close` transfers leadership if the member leads by then.
+    // On a follower, `transfer` stays undefined, so `close` can still transfer leadership if the member is elected.
     transfer ??= closing ?? node.transferLeadership();
     await transfer;
   };
@@ -132,8 +132,8 @@ export async function launchNode(options: ClusterNodeOptions): Promise<RunningNo
 }
 
 /**
- * Aligns timers to the wall clock, so that members wake together and are awake when each other's heartbeats arrive.
- * Clients do not align, because thousands would send simultaneously.
+ * Aligns timers to the wall clock, so that all members wake up at the same time, when each other's heartbeats arrive.
+ * Clients don't align their timers, because thousands of them would then send simultaneously.
  */
 export function alignTimers({ clock, watches }: ThreadPlatform, epochMs: number): void {
   const zeroMs = epochMs - clock.nanoTime() / NS_PER_MS;
@@ -159,19 +159,19 @@ class NodeLauncher implements Reloadable {
   readonly #invokesDriver: boolean;
   readonly #invokesArchive: boolean;
   readonly #agent: NodeAgent;
-  /** For the errors that no component has logged. */
+  /** Handles the errors that no component has logged. */
   readonly #onError: ErrorHandler;
   /**
-   * Consensus module and services. Only services in this process are restarted with the module. Services in another
-   * process exit with their consensus module, and need a supervisor to restart them.
+   * The consensus module and the services, as one restartable unit. Only services in this process are restarted with
+   * the module. Services in another process exit with their consensus module, and need a supervisor to restart them.
    */
   readonly #member = new ReloadablePart(() => startRestartable(() => this.#memberStarts()));
   #module: ConsensusModule | undefined;
   /** Whether the module was the leader when it was unloaded, and has not started again since. */
   #wasLeader = false;
-  /** The threads for the next start of the services, by the index of the service. */
+  /** Worker threads that were started in advance for the next service reload, by service index. */
   readonly #spareThreads = new Map<number, ServiceThread>();
-  /** The services of this process that take snapshots. They start before the module. */
+  /** The indexes of this process's services that take snapshots. Services start before the consensus module. */
   readonly #snapshotServices = new Set<number>();
 
   constructor(options: ClusterNodeOptions) {
@@ -216,8 +216,8 @@ class NodeLauncher implements Reloadable {
 
   /**
    * Whether the services can be reloaded in this process. They can't if this thread imported application code, such as
-   * an authenticator, because that code would not be reloaded. They also can't if a start deletes the cluster directory
-   * while the archive keeps running.
+   * an authenticator, because that code would not be reloaded. Nor can they with `deleteClusterOnStart`, which would
+   * delete the cluster directory while the archive keeps running.
    */
   get canReload(): boolean {
     return this.#module?.config.deleteClusterOnStart === false && !hasImportedConfigured();
@@ -240,8 +240,8 @@ class NodeLauncher implements Reloadable {
   }
 
   /**
-   * The functions that start the services and then the module. The module comes last so that it closes first. Otherwise
-   * it would mistake a service's exit for a failure.
+   * The functions that start the services and then the consensus module. The module starts last so that it closes
+   * first. Otherwise it would mistake a service's exit for a failure.
    */
   #memberStarts(): readonly (() => Promise<Component>)[] {
     this.#agent.needsEventLoop = true;
@@ -332,7 +332,7 @@ class NodeLauncher implements Reloadable {
       platform: this.#platform,
       callingThread: 'invoked',
     });
-    // Skip the bootstrap delay if this process was the leader a moment ago, because its disk can't be outdated.
+    // Skip the bootstrap delay if this member was leader just before the reload, because its data can't be outdated.
     const bootstrapDelayNs = this.#wasLeader ? 0 : plan.config.bootstrapDelayNs;
     this.#wasLeader = false;
     const module = await ConsensusModule.launchPlanned({ ...plan, config: { ...plan.config, bootstrapDelayNs } });
@@ -368,8 +368,8 @@ class NodeLauncher implements Reloadable {
 
 const STAGES = { driver: 0, archive: 1, module: 2 };
 /**
- * While the module has a backlog, it runs up to this many duty cycles in a row. Driver and archive then get larger
- * batches, which need fewer system calls.
+ * While the consensus module has a backlog, it runs up to this many duty cycles in a row. The driver and the archive
+ * then get larger batches, which need fewer system calls.
  */
 const MODULE_CYCLES = 16;
 const BACKLOG_WORK_COUNT = 10;
@@ -385,8 +385,8 @@ export class NodeAgent implements Agent {
   }
 
   /**
-   * Adds a component, which runs until its agent closes. The module is the last stage, and can be added again after it
-   * has closed.
+   * Adds a component, which runs until its agent closes. The consensus module runs last, and can be added again after
+   * it has closed.
    */
   add(part: keyof typeof STAGES, invoker: AgentInvoker): void {
     const cycles = part === 'module' ? MODULE_CYCLES : 1;

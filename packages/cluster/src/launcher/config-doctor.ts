@@ -232,9 +232,8 @@ function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, 
     lengthOf(config.controlChannel) +
     partCount * lengthOf(config.archiveControlChannel);
   const needed = cncFileLength(driver) + lengthOf(config.logChannel) + 2 * controlBytes;
-  // The peak adds the streams that exist only temporarily. After an election, these are the old log, which lingers, the
-  // member's replay of its own log, and the leader's replay to each follower. Snapshots add streams to write them and
-  // to read them back.
+  // Peak usage also includes temporary streams. An election adds the lingering old log, the member's replay of its own
+  // log, and the leader's replay to each follower. A snapshot adds streams to write it and to read it back.
   const peak =
     needed + (2 + peerCount) * lengthOf(config.logChannel) + 2 * partCount * lengthOf(config.snapshotChannel);
   const lengths = {
@@ -246,7 +245,7 @@ function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, 
   };
   const sizes = Object.entries(lengths).map(([name, length]) => `${name}=${Math.ceil(length / MIB)}m`);
   const details = `${sizes.join(' ')} directory=${driver.aeronDirectoryName}`;
-  // With sparse logs whose pages can be freed, memory use shrinks to what is available.
+  // If log buffers are sparse and their pages can be freed, the driver can fit its memory use to what is available.
   const canShrink = driver.termBufferSparseFile && host.canFreePages;
   const minBytes = cncFileLength(driver) + 2 * controlBytes;
   if (freeBytes >= (canShrink ? minBytes : peak)) {

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * All nodes of a cluster on one machine, each in a separate process, so that a node can be killed to see what happens.
- */
+/** Runs all nodes of a development cluster on one machine. Each has its own process, so that you can kill one. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -30,7 +28,7 @@ export interface DevClusterOptions {
   readonly directory: string;
   /** The command that runs one node, and its arguments. */
   readonly program: readonly string[];
-  /** Where the first service of the first node accepts a debugger. The other services get the following ports. */
+  /** The inspector address of the first node's first service. Each further service uses the next port. */
   readonly inspectAddress: HostAndPort | undefined;
   readonly serviceCount: number;
   /** Receives the URL of each module that a node loads or tries to resolve. */
@@ -42,7 +40,7 @@ export interface DevClusterOptions {
   readonly logger: StandardLogger;
 }
 
-/** Small enough for three nodes on a laptop. Messages and responses can be up to 512 KiB. */
+/** Default settings that are small enough for three nodes on a laptop. Messages and responses can be up to 512 KiB. */
 const DEFAULTS = {
   'aeron.cluster.accept.changed.code': 'true',
   'aeron.cluster.log.channel': 'aeron:udp?term-length=4m',
@@ -56,8 +54,8 @@ const DEFAULTS = {
 } as const;
 
 /**
- * Disables the snapshots that replay time triggers. Time spent at a breakpoint would trigger such a snapshot, and
- * edited code could then not replay the log before it.
+ * Disables snapshots based on replay time. Time spent at a breakpoint would trigger such a snapshot, and edited code
+ * would then start from the snapshot instead of replaying the earlier log.
  */
 const INSPECT_DEFAULTS = { 'aeron.cluster.snapshot.replay.time': '0' } as const;
 
@@ -66,7 +64,7 @@ const SHARED_LENGTH_PER_NODE = 512 * 1024 ** 2;
 const KILL_AFTER_MS = 15_000;
 /** A short kill timeout for watch and debug mode, where a service may be paused or stuck in an endless loop. */
 const DEVELOPER_KILL_AFTER_MS = 2000;
-/** The delay before preparing the next reload, so that its CPU use does not slow the first calls. */
+/** The delay after a load before preparing the next reload, so that this work does not slow the first requests. */
 const PREPARE_AFTER_MS = 700;
 
 export class DevCluster {
@@ -127,7 +125,7 @@ export class DevCluster {
    * single-node clusters, because a follower's driver can keep the old log's port bound.
    *
    * @returns false if there are several nodes, or if the node has exited, is still starting, or has lost its directory.
-   * Then `close` the cluster.
+   *   In that case, the caller must `close` the cluster.
    */
   async unload(): Promise<boolean> {
     const node = this.#loadedNode;
@@ -156,15 +154,15 @@ export class DevCluster {
 
   #onLoaded(node: ChildProcess): void {
     this.#loadedNode = node;
-    // The message fails only if the node is exiting.
+    // Sending fails only if the node is exiting.
     realTime.setTimeout(() => node.send(RELOAD_MESSAGES.prepare, () => undefined), PREPARE_AFTER_MS).unref();
   }
 }
 
 /**
  * Chooses the directory of a node's media driver, in shared memory if there is enough free space. Log buffers on a disk
- * are slow, because writing their pages back delays the syncs of the log. Without shared memory, the directory is next
- * to the default one, where aeron-view looks for drivers.
+ * are slow, because writing their pages back delays the syncs of the log. On a system without shared memory, it is next
+ * to the default Aeron directory, where aeron-view looks for drivers.
  */
 function driverDirectory(id: number, { directory, nodeCount }: DevClusterOptions): string {
   const { files, host } = nodePlatform();
@@ -230,7 +228,7 @@ function startNode(
     windowsHide: true,
     env: {
       ...environment,
-      // The node then behaves as under `npx`, and also exits when this parent process is killed.
+      // Makes the node behave as it does under `npx`, so that it exits when this parent process is killed.
       npm_command: 'exec',
       [WATCH_VARIABLE]: onImport && '1',
       [INSPECT_VARIABLE]: inspectAddress && JSON.stringify(offsetAddress(inspectAddress, id * serviceCount)),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Releases the memory that V8 and byte arrays have freed, once the process is idle. glibc would keep it. */
+/** Returns freed memory to the operating system once the process is idle. Otherwise glibc's malloc would keep it. */
 import { realTime, trimMalloc } from '@aeron/core/internal';
 
 /** A process counts as idle if it has used less CPU time than this between two checks. */
@@ -10,7 +10,7 @@ const CHECK_INTERVAL_MS = 1000;
 
 let isChecking = false;
 
-/** Starts the checks, unless this thread runs them already. They do not keep the process alive. */
+/** Starts a periodic check that trims memory when idle, once per thread. The timer does not keep the process alive. */
 export function trimWhenIdle(): void {
   if (isChecking) {
     return;
@@ -25,7 +25,7 @@ export function trimWhenIdle(): void {
       const residentLength = process.memoryUsage.rss();
       cpuUs = user + system;
       if (isIdle && Math.abs(residentLength - trimmedLength) >= TRIM_STEP_FRACTION * residentLength) {
-        // Trim after a shrink too, because garbage collection also frees malloc'd memory.
+        // Also trim if the resident size went down, because garbage collection frees malloc'd memory too.
         trimMalloc();
         trimmedLength = process.memoryUsage.rss();
       }

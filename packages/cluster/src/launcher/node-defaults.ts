@@ -13,7 +13,10 @@ export interface NodeSources {
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
-/** The archive segments in the disk reserve: two for the log, and one each for the snapshots of module and service. */
+/**
+ * The number of archive segments in the disk reserve: two for the log, one for the consensus module's snapshot, and one
+ * for the service's snapshot.
+ */
 const RESERVED_SEGMENTS = 4;
 
 /** The defaults that bound disk usage and restart time. Used only if all services are known to take snapshots. */
@@ -30,7 +33,7 @@ export function withDefaults(sources: NodeSources, defaults: NodeSources['proper
   return { environment: sources.environment, properties: { ...defaults, ...sources.properties } };
 }
 
-/** The defaults of a node that has its own archive. Launcher and test kit both take them from here. */
+/** Adds the defaults for a node that runs its own archive. Both the launcher and the test kit use this function. */
 export function withNodeDefaults(sources: NodeSources): NodeSources {
   rejectArchiveRetention(sources);
   return withStorageReserve(withDefaults(sources, PROTECTION_DEFAULTS));
@@ -46,8 +49,8 @@ function rejectArchiveRetention(sources: NodeSources): void {
 }
 
 /**
- * Sets the default disk reserve above the archive's own threshold for low space. So the leader stops appending while
- * the archive still accepts recordings, which elections and snapshots need.
+ * Sets the default disk reserve higher than the archive's low storage threshold. The leader then stops appending while
+ * the archive still accepts the recordings that elections and snapshots need.
  */
 function withStorageReserve(sources: NodeSources): NodeSources {
   const { archiveDirectoryName, lowStorageSpaceThreshold, segmentFileLength } = resolveSettings(

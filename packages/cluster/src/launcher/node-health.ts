@@ -45,8 +45,8 @@ export interface NodeHealth extends Health {
 }
 
 /**
- * Serves the health probes, if an endpoint is set. @returns a component that never exits. @throws the errors of
- * `serveProbes`.
+ * Serves the health probes, if an endpoint is set. @returns a component whose `closed` promise never settles. @throws
+ * the errors of `serveProbes`.
  */
 export async function serveNodeProbes(
   endpoint: string | undefined,
@@ -127,11 +127,11 @@ function stateProblem(moduleState: string, electionState: string | undefined): s
   return electionState === 'CLOSED' ? 'the member is stopping' : 'the member is in an election, or is catching up';
 }
 
-// The metrics that a node adds to those of its counters, in the text format of Prometheus.
+// The name prefix of the Prometheus metrics that services report.
 
 export const SERVICE_PREFIX = 'aeron_service_';
 
-/** Returns the samples that the alert rules need while the member is stopped and has no counters. */
+/** Returns the metric lines that the Prometheus alert rules need while the member is stopped and has no counters. */
 function stoppedMemberLines(labels: CounterLabels): string[] {
   const roles = CLUSTER_ROLES.map((role) => ({ value: 0, labels: { ...labels, role } }));
   return [

@@ -20,7 +20,7 @@ export function nodeSettings(
   const defaults: NodeSources['properties'] = {
     ...SNAPSHOT_DEFAULTS,
     ...PROTECTION_DEFAULTS,
-    'aeron.cluster.storage.reserve.bytes': '(the archive’s threshold and four segments)',
+    'aeron.cluster.storage.reserve.bytes': '(the archive’s low storage threshold plus four segments)',
     ...ownDefaults,
   };
   const applyDefaults = (rows: SettingRows): SettingRows =>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs driver, archive and consensus module in a worker thread, so that heartbeats and votes continue whatever the
- * application does.
+ * Runs the driver, the archive and the consensus module in a worker thread, so that heartbeats and votes continue even
+ * if the application blocks its event loop.
  */
 import type { ErrorHandler, Logger } from '@aeron/core';
 import {
@@ -44,7 +44,7 @@ export async function startNodeThread(
   beforeModuleStart: () => Promise<void>,
 ): Promise<RunningNode> {
   const module = threadModule('node-thread', '../bin', import.meta.url);
-  // Don't fall back to the event loop, as a driver does: application code would delay heartbeats and votes.
+  // Unlike a driver, don't fall back to the main thread, where application code would delay heartbeats and votes.
   if (!isModulePresent(module)) {
     throw new ConfigurationError(
       withFields`the member's thread script is missing from the bundle: url=${module}; mark @aeron/* as external (Next.js: serverExternalPackages)`,

@@ -22,7 +22,9 @@ export function planMembers(hosts: readonly string[], basePort = DEFAULT_BASE_PO
 
 export const DEFAULT_ADDRESS = `localhost:${DEFAULT_BASE_PORT}`;
 
-/** Whether a member is given as one `host:port`, which is also its reply endpoint, instead of an endpoint list. */
+/**
+ * Whether `peer` is a single `host:port` address instead of an endpoint list. That address is also its reply endpoint.
+ */
 export function isAddress(peer: string): boolean {
   return !String(peer).includes(',');
 }

@@ -31,7 +31,7 @@ export interface Reloadable {
   load(): Promise<void>;
 }
 
-/** Handles the parent's reload commands. A node that can't reload stays silent, so the parent restarts it. */
+/** Handles the parent's reload commands. A node that can't reload never reports `loaded`, so the parent restarts it. */
 export async function handleReloads(node: Reloadable): Promise<never> {
   process.on('message', (message) => message === RELOAD_MESSAGES.prepare && node.prepareLoad());
   while (node.canReload) {
@@ -71,7 +71,7 @@ export class ReloadablePart implements Component {
     this.closed = new Promise((resolve) => {
       this.#end = resolve;
     });
-    this.closed.catch(() => undefined); // a failure may come before the owner awaits `closed`, which still rejects
+    this.closed.catch(() => undefined); // avoids an unhandled rejection if it fails before the owner awaits `closed`
   }
 
   /** Starts the component, unless it is closed. @throws the component's startup error. */

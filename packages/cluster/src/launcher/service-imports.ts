@@ -11,7 +11,7 @@ import { createRequire, register } from 'node:module';
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-/** A watching parent sets this environment variable. */
+/** The environment variable that a parent process in watch mode sets. */
 export const WATCH_VARIABLE = 'WATCH_REPORT_DEPENDENCIES';
 
 const OWN_PACKAGE = /(?<=\bfrom\s*['"])@aeron\/[a-z-]+(?=['"])/g;
@@ -21,14 +21,17 @@ export function isWatched(): boolean {
   return Boolean(process.env[WATCH_VARIABLE]) && process.send !== undefined;
 }
 
-/** In the main thread, passes the reports of all threads to the parent. */
+/** Forwards the import reports of all threads to the parent process. Call it in the main thread. */
 export async function forwardImports(): Promise<void> {
   if (isWatched()) {
     (await import('@oxc-node/core/watch-report')).watchSink();
   }
 }
 
-/** In a service's thread, reports all imports from `start` on, even if it fails. @param hooks bin/import-hooks. */
+/**
+ * Runs `start` in a service's thread, and reports all imports from then on, even if `start` fails. @param hooks the URL
+ * of bin/import-hooks.
+ */
 export async function reportImports<Result>(hooks: URL, start: () => Promise<Result>): Promise<Result> {
   if (!process.env[WATCH_VARIABLE]) {
     return start();
@@ -40,13 +43,13 @@ export async function reportImports<Result>(hooks: URL, start: () => Promise<Res
   try {
     return await start();
   } catch (error) {
-    // Node removes a failed CommonJS module from its cache, so only the stack names it.
+    // Node.js removes a failed CommonJS module from its cache, so its path appears only in the stack trace.
     const stack = String(((error as Error).cause as Error | undefined)?.stack);
     const stackFrames = stack.split(/[(\n]/).map((part) => part.trimStart().replace(/^at /, ''));
     report(stackFrames.flatMap((location) => /^(.+?\.c?js):\d/.exec(location)?.[1] ?? []));
     throw error;
   } finally {
-    // The hooks do not see `require`.
+    // The module hooks don't see `require` calls, so report the contents of the require cache too.
     report(Object.keys(createRequire(hooks).cache));
   }
 }

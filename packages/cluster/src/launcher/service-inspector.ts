@@ -9,12 +9,14 @@ import { type HostAndPort, parseHostAndPort } from '@aeron/driver/internal';
 import type { NodeSources } from './node-defaults.ts';
 
 export const DEFAULT_INSPECT_ADDRESS = '127.0.0.1:9229';
-/** In this environment variable, `aeron-cluster dev` gives a node the address for its first service, as JSON. */
+/**
+ * The environment variable in which `aeron-cluster dev` passes the debug address of a node's first service, as JSON.
+ */
 export const INSPECT_VARIABLE = 'AERON_DEV_NODE_INSPECTOR';
 
 const INSPECT_OPTION = /(^|\s)--inspect(-brk|-wait)?(=\S+)?(?=\s|$)/g;
 
-/** Parses the first service's debug address. @param count the services in all nodes. @throws ConfigurationError. */
+/** Parses the first service's debug address. @param count the total number of services. @throws ConfigurationError. */
 export function inspectAddressOf(text: string, count: number): HostAndPort {
   const problem = `expected host:port with a port up to ${PORT_MAX + 1 - count}: --inspect-address ${text}`;
   let address: HostAndPort;
@@ -29,14 +31,14 @@ export function inspectAddressOf(text: string, count: number): HostAndPort {
   return address;
 }
 
-/** Adds an offset to the port, unless it is 0, which selects any free port. */
+/** Adds `distance` to the port. Port 0, which selects any free port, is left unchanged. */
 export function offsetAddress(address: HostAndPort, distance: number): HostAndPort {
   return { ...address, port: address.port === 0 ? 0 : address.port + distance };
 }
 
 /**
  * Redirects `node --inspect aeron-cluster dev` to the services, because the launcher runs no user code. Closes this
- * process's inspector, and returns its address with `execArgv` and the environment stripped of `--inspect`.
+ * process's inspector. Returns its address, and copies of `execArgv` and the environment without `--inspect`.
  */
 export async function takeOverInspector(parentEnv: NodeSources['environment']) {
   const execArgv = process.execArgv.filter((option) => option.search(INSPECT_OPTION) < 0);
@@ -50,14 +52,16 @@ export async function takeOverInspector(parentEnv: NodeSources['environment']) {
   return { execArgv, environment, address: url === undefined ? DEFAULT_INSPECT_ADDRESS : new URL(url).host };
 }
 
-/** In the main thread of a node, makes `aeron.debug.timeout` apply if the services will accept a debugger. */
+/** Activates `aeron.debug.timeout` if the services will accept a debugger. Call it in the node's main thread. */
 export function prepareInspectors(): void {
   if (process.env[INSPECT_VARIABLE] !== undefined) {
     expectDebugger();
   }
 }
 
-/** In a service's thread, opens its inspector if requested. @throws ConfigurationError for an unusable address. */
+/**
+ * Opens the inspector of the calling service thread, if requested. @throws ConfigurationError for an unusable address.
+ */
 export async function openInspector(serviceId: number): Promise<void> {
   const baseAddress = process.env[INSPECT_VARIABLE];
   if (baseAddress === undefined) {

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Runs a service in a worker thread, so that the member keeps sending heartbeats and votes whatever the service does.
- */
+/** Runs a service in a worker thread, so that a blocked service can't stop the member's heartbeats and votes. */
 import {
   type ComponentLogger,
   describeSettings,
@@ -21,11 +19,11 @@ import type { NodeSources } from './node-defaults.ts';
 
 export interface ServiceThreadData {
   readonly options: ContainerSettingsOptions & NodeSources;
-  /** Whether the thread starts ahead of the next reload, and so has time to load packages. */
+  /** Whether the thread is started in advance for the next code reload, and so has time to preload packages. */
   readonly isSpare: boolean;
 }
 
-/** The thread of a service. Until `start`, it loads only this project's packages. */
+/** The worker thread of a service. It loads the service's code only when `start` is called. */
 export class ServiceThread {
   readonly #server: ThreadedServer;
   #onStartRequest: () => void = () => undefined;
@@ -67,8 +65,8 @@ export async function runService({ data, log }: ServerThread<ServiceThreadData, 
     plan.logger.log('SETTINGS', `effective settings:\n${describeSettings(containerSettings, plan.config)}`);
   }
   const container = await assembleContainer({ ...plan, platform });
-  // A message can make the service start a promise or a timer that fails later. Such errors are only reported.
-  // Unhandled, they would crash every member, and would do so again at each replay.
+  // A message can make the service start a promise or a timer that fails later. Such errors are only reported. If they
+  // were unhandled, they would crash every member, and would crash it again at each log replay.
   process.on('unhandledRejection', (reason) => container.failures.report('a promise', reason));
   process.on('uncaughtException', (error) => container.failures.report('an event loop callback', error));
   return { server: await runServer(container, platform, 'owner'), info: plan.service.onTakeSnapshot !== undefined };

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Driver, archive and module of a node run in one thread, and map the same log buffers. This mapper gives them one
- * shared mapping, so that each page is faulted in and counted as resident only once. The path is a safe key, because it
- * names the same log buffer as long as the node's own driver runs.
+ * The media driver, the archive and the consensus module of a node run in one thread, and map the same log buffers.
+ * This mapper gives them one shared mapping, so that each page is faulted in and counted as resident only once. The
+ * path is a safe key, because it names the same log buffer as long as the node's own driver runs.
  */
 import type { FileMapper, Files, MappedFile, OpenFile, Platform } from '@aeron/core/internal';
 
-/** Freeing the pages of a log of this length can take several milliseconds. */
+/** Freeing the memory pages of a log buffer of this length can take several milliseconds. */
 const LARGE_LOG_BYTES = 16 * 1024 * 1024;
 
 interface SharedLog {
   readonly file: MappedFile;
   readonly users: Set<MappedFile>;
   /**
-   * Keeps a large log's file open until the last unmap, and then closes the file in the background. The driver has
-   * already unlinked the file, so without the open file the last unmap would free the pages in this thread.
+   * Keeps the file of a large log buffer open until after the last unmap, and is then closed in the background. The
+   * driver has already unlinked the file, so otherwise the last unmap would block this thread to free the pages.
    */
   retainedFile?: OpenFile | undefined;
 }
@@ -64,6 +64,6 @@ function tryOpen(files: Files, path: string): OpenFile | undefined {
   try {
     return files.open(path, 'read');
   } catch {
-    return undefined; // unmapping then frees the pages, which only takes longer
+    return undefined; // harmless: the last unmap then frees the pages in this thread, which is slower
   }
 }

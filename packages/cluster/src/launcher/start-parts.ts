@@ -7,7 +7,7 @@ export interface Component {
   /** Settles when the component has exited. */
   readonly closed: Promise<void>;
   close(): Promise<void>;
-  /** Called before `close` if a service failed. The consensus module may not have noticed that yet. */
+  /** Called before `close` if a service failed, because the consensus module may not have detected the failure yet. */
   onServiceFailed?(): void;
 }
 
@@ -24,8 +24,7 @@ export async function startParts(starts: readonly (() => Promise<Component>)[]):
     try {
       parts.push(await Promise.race([starting, firstExit(parts)]));
     } catch (error) {
-      // Close the component that was starting, if it still starts. Ignore its errors, because the caller gets the first
-      // one.
+      // If the pending start succeeds later, close that component. Ignore its errors: the caller gets the first error.
       void starting.then(
         (part) => part.close().catch(() => undefined),
         () => undefined,
@@ -40,7 +39,7 @@ export async function startParts(starts: readonly (() => Promise<Component>)[]):
 /** Closes all components, even if one fails. */
 export async function closeInReverse(parts: readonly Component[]): Promise<void> {
   for (const part of [...parts].reverse()) {
-    await part.close().catch(() => undefined); // the component has reported it to its own error handler
+    await part.close().catch(() => undefined); // the component has already reported the error to its error handler
   }
 }
 
@@ -54,14 +53,14 @@ function firstExit(parts: readonly Component[]): Promise<never> {
   );
 }
 
-// Consensus module and services as one part of a node that can restart while driver and archive keep running.
+// Functions that start the consensus module and the services, which can restart while driver and archive keep running.
 
 type PartStarters = readonly (() => Promise<Component>)[];
 
 /**
  * Starts the components. When one exits, all are closed. They start again if one of them threw a `restartRequest`.
  *
- * @param plan is called for each start.
+ * @param plan returns the start functions of the components. It is called again for each restart.
  * @throws any error from the components in their first start.
  */
 export async function startRestartable(plan: () => PartStarters): Promise<Component> {
@@ -77,7 +76,8 @@ export async function startRestartable(plan: () => PartStarters): Promise<Compon
       if (isClosing || failures.length === 0) {
         return;
       }
-      // Check all failures, because the module may fail on a service's exit before its restart request arrives.
+      // Check all failures: the consensus module may fail because a service exited, before that service's restart
+      // request arrives.
       if (!failures.some(isRestartRequest)) {
         throw failures[0];
       }
@@ -95,17 +95,19 @@ export async function startRestartable(plan: () => PartStarters): Promise<Compon
 }
 
 /**
- * Wraps a component so that only a failure settles `closed`. In a cluster shutdown, the services exit before the
- * module.
+ * Wraps a component so that only a failure settles `closed`. This is needed because in a cluster shutdown, the services
+ * exit before the consensus module.
  */
 export function ignoreCleanExit(part: Component): Component {
   return { closed: part.closed.then(() => new Promise(() => undefined)), close: () => part.close() };
 }
 
-/** The duty cycles that a driver needs to process the closed components' commands and send its last packets. */
+/**
+ * The number of duty cycles in which a closing driver processes its clients' last commands and sends its last packets.
+ */
 const LAST_CYCLE_COUNT = 32;
 
-/** Wraps an invoked driver, so that the last message of its member is sent before the driver closes. */
+/** Wraps a driver that an invoker runs, so that the driver sends the member's last message before it closes. */
 export function flushBeforeClose(driver: Component, invoker: { invoke(): number }): Component {
   const close = async (): Promise<void> => {
     for (let i = 0; i < LAST_CYCLE_COUNT; i++) {
@@ -117,8 +119,8 @@ export function flushBeforeClose(driver: Component, invoker: { invoke(): number 
 }
 
 /**
- * Waits until a component exits or the node closes, then closes all components. @returns their errors, if the exit was
- * a failure.
+ * Waits until a component exits or the node closes, then closes all components. @returns their errors if a failure
+ * ended the wait, and otherwise an empty array.
  */
 async function runUntilExit(parts: readonly Component[], closing: Promise<void>): Promise<unknown[]> {
   const failures: unknown[] = [];

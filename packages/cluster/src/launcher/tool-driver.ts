@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The media driver of a tool that only talks to other machines. It shares the thread of its one client. */
+/** The media driver of a tool that only connects to remote machines. It runs in the same thread as its only client. */
 import { Aeron } from '@aeron/client';
 import type { Logger } from '@aeron/core';
 import { type ErrorHandler, environmentNameOf, type Platform } from '@aeron/core/internal';
@@ -17,8 +17,8 @@ export async function withToolDriver<Result>(
   act: (aeron: Aeron) => Promise<Result>,
 ): Promise<Result> {
   const { MediaDriver } = await import('@aeron/driver');
-  // Only the security variables are taken from the environment. On a member's machine, the other variables name that
-  // member's ports and directories.
+  // Take only the security variables from the environment. If the tool runs on a member's machine, the other variables
+  // would point it at that member's ports and directories.
   const overridden = Object.keys(common.properties).map(environmentNameOf);
   const securityEnv = Object.entries(common.platform.host.environment).filter(
     ([name]) => name.startsWith('AERON_SECURITY_') && !overridden.includes(name),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The V8 options that this project's commands set, for a short warm-up (ADR 267). */
+/** The V8 options that this project's commands set to shorten JIT warm-up (ADR 267). */
 import v8 from 'node:v8';
 import { isBunOrDeno } from '@aeron/core/internal';
 
@@ -8,8 +8,9 @@ import { isBunOrDeno } from '@aeron/core/internal';
  * each compilation is short. They are listed by the major version of Node, because V8 renames them. Node 24 and later
  * need no options, because their V8 has a mid-tier compiler (Maglev).
  *
- * Do not add `--max-inlined-bytecode-size`. These options are set while V8 compiles in other threads. V8 compares a
- * function with that limit twice, and aborts the process if the two results differ. The cumulative limit is safe.
+ * Do not add `--max-inlined-bytecode-size`. V8 compares a function's size with that limit twice, and aborts the process
+ * if the results differ. That can happen here, because the options are set while V8 compiles in other threads. The
+ * cumulative limit is safe.
  */
 const EARLY_OPTIMISATION: Readonly<Record<string, readonly string[]>> = {
   20: ['--interrupt-budget=6000', '--ticks-before-optimization=1', '--max-inlined-bytecode-size-cumulative=30'],

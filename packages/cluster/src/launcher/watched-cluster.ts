@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A development cluster that restarts when the code of its services changes. A single running node keeps its process
- * (see reloading.ts). Otherwise all processes restart.
+ * A development cluster that restarts when the code of its services changes. If the cluster is one running node, that
+ * node reloads the code in the same process (see reloading.ts). Otherwise all processes restart.
  */
 import { execFile } from 'node:child_process';
 import { statSync } from 'node:fs';
@@ -10,7 +10,10 @@ import { fileURLToPath } from 'node:url';
 import { ComponentLogger, ConfigurationError, NS_PER_MS, realTime } from '@aeron/core/internal';
 import { DevCluster, type DevClusterOptions } from './dev-cluster.ts';
 
-/** Files are polled, because that also handles saves by rename, missing directories and container mounts. */
+/**
+ * Files are polled, not watched, because polling also handles saves by rename, missing directories and container
+ * mounts.
+ */
 const POLL_INTERVAL_MS = 50;
 const PACKAGE_PATH = /[\\/]node_modules[\\/]/;
 const MISSING = 0;
@@ -18,12 +21,12 @@ const MISSING = 0;
 const CHECKED_FILE_COUNT = 3;
 
 export class WatchedCluster {
-  /** Resolves only after `close`, because a failed cluster waits for the next edit. */
+  /** Resolves only after `close`. A cluster that has failed does not end, but waits for the next file change. */
   readonly ended: Promise<boolean>;
   readonly #options: DevClusterOptions;
   readonly #services: readonly string[];
   readonly #logger: ComponentLogger;
-  /** The change time of each file that the running code uses. */
+  /** The ctime of each file that the running code uses, by path. */
   readonly #files = new Map<string, number>();
   /** When the nodes were told to load their code. `#timesAtLoad` has each file's change time at that moment. */
   #loadedMs = 0;
@@ -32,7 +35,7 @@ export class WatchedCluster {
   #hasExited = false;
   #isClosing = false;
 
-  /** @param services absolute paths. */
+  /** @param services the absolute paths of the service modules. */
   constructor(options: DevClusterOptions, services: readonly string[]) {
     this.#options = options;
     this.#services = services;
@@ -77,7 +80,7 @@ export class WatchedCluster {
     this.#cluster = undefined;
     this.#hasExited = false;
     if (await cluster?.unload()) {
-      // A process reports each file only once, so the files of the old code stay watched.
+      // A node reports each imported file only once per process, so keep watching the files of the old code.
       this.#beginWatch([...this.#files.keys()]);
       this.#cluster = cluster;
       cluster?.load();

@@ -99,10 +99,10 @@ export class ActiveMember {
   #nextSampleNs = 0;
 
   /**
-   * Builds the components in order, each from the components before it. The jobs and the consensus rules get callbacks
-   * into this class, but do not call them during construction.
+   * Builds the components in dependency order. The jobs and the consensus rules receive callbacks into this class, but
+   * do not call them during construction.
    *
-   * @param slowJob the job that polls `housekeeping`. The member adds its own jobs to the same schedule.
+   * @param slowJob the job that polls `housekeeping`. The member adds its other jobs to the schedule of this job.
    */
   constructor(dependencies: MemberDependencies, started: StartedMember, slowJob: Job, tools: ToolRequestHandlers) {
     const { shared, state, serviceLink, authenticator, authorisationService } = dependencies;
@@ -156,7 +156,7 @@ export class ActiveMember {
     this.#reserve = new StorageReserve(log, { view, admission: clients.admission, trySnapshot });
     this.#metrics = new LeaderMetrics(log, { view, progresses: dependencies.memberPositions, queries: this.#queries });
 
-    // The callers of the components above: effect execution, periodic work, and messages from members and services.
+    // The code that calls the components above: effect execution, housekeeping, and the handlers of incoming messages.
     const status = new StatusReporter(log, view, inbox);
     const nodeControl = new NodeControl(shared, started.archive);
     const { maintenance } = this;
@@ -290,7 +290,7 @@ export class ActiveMember {
     };
   }
 
-  /** Adds a job for each source of inputs. The jobs run in this order. @returns the job of the ingress. */
+  /** Adds a job for each source of inputs. The jobs run in the order added. @returns the job that polls the ingress. */
   #addInputs({ archive, inbox }: StartedMember, rules: RuleRunner): Job {
     const { config, serviceLink } = this.#logDependencies;
     const { schedule } = this;
@@ -323,7 +323,7 @@ export class ActiveMember {
     return this.#now.ns <= this.#blockedCycleNs;
   };
 
-  /** Executes one effect of the rules. The components that only observe effects see it first. */
+  /** Executes one effect of the consensus rules, after notifying the components that observe effects. */
   #onEffect(effect: Effect): void {
     this.#events.onEffect(effect);
     this.#clockSync.onEffect(effect);
@@ -366,7 +366,7 @@ export class ActiveMember {
       this.#ingressJob.wake();
     }
     const sentCount = this.#links.sendDue(nowNs);
-    // Run again after doing work, or if a follower's new recorded position lets it read more committed entries.
+    // Run again if any work was done, or if this follower has recorded more committed entries and can now read them.
     if (workCount > 0 || (progressCount > 0 && !isAppending && reader.isBefore(view.pollLimit))) {
       this.schedule.advanceJob.wake();
     }
@@ -484,8 +484,8 @@ export class ActiveMember {
 }
 
 /**
- * The members that may not know this member's address. Empty on a follower that has a leader, because no other member
- * needs to find such a follower.
+ * Returns the ids of the members that may not know this member's address. On a follower that has a leader, the result
+ * is empty, because no other member needs to contact it.
  */
 function lostIds(
   { membership }: ModuleDependencies,

@@ -59,7 +59,7 @@ import { MemberInbox } from './peers/member-inbox.ts';
 const RESPONSE_STREAM_BASE = 120;
 const STREAMS_PER_CLUSTER = 100;
 const SLICE_NS = 500_000_000;
-/** The pause between slices of blocking work, which gives a sleeping driver and archive a duty cycle. */
+/** The pause between slices of blocking work. It is long enough for an idle driver and archive to run a duty cycle. */
 const SLICE_PAUSE_MS = 100;
 
 export type ModuleServer = Server & { readonly agent: ConsensusModuleAgent; readonly config: ConsensusModuleConfig };
@@ -70,7 +70,7 @@ interface Resources {
   readonly markFile: MarkFile;
   readonly errors: ServerErrors;
   readonly memberFiles: MemberFiles;
-  /** The member's id and configuration, or undefined if it must first request them from a running cluster. */
+  /** The member's id and configuration, or undefined if the member must first request them from a running cluster. */
   readonly storedMembership: StoredMembership | undefined;
 }
 
@@ -132,7 +132,10 @@ async function start(plan: ConsensusModulePlan, addresses: AddressCheck): Promis
   });
 }
 
-/** Runs blocking steps with pauses for a driver in this thread, whose clients could time out on a slow disk. */
+/**
+ * Runs blocking steps in time slices. The pauses let a driver in this thread run, so that a slow disk does not make its
+ * clients time out.
+ */
 async function runInSlices(steps: Iterable<string>, { clock, scheduler }: Platform, markFile: MarkFile): Promise<void> {
   let startNs = clock.nanoTime();
   for (const _ of steps) {
@@ -279,7 +282,7 @@ async function assemble(basePlan: ConsensusModulePlan, resources: Resources, aer
       memberFiles.close();
       void aeron.close();
       errors.close();
-      markFile.close(); // last: from then on another member may use the directory
+      markFile.close(); // close it last, because another member may use the directory from then on
       logStop();
     },
   };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The agent of a member. It first runs the task that starts the member, and then runs the member itself. It only
- * schedules their work.
+ * The agent of the consensus module. It first runs the startup task, and then the active member. It only schedules
+ * their work, and has no consensus logic.
  *
  * @source aeron-cluster/ConsensusModuleAgent
  */
@@ -104,7 +104,7 @@ export class ConsensusModuleAgent implements Agent {
     this.#member?.close();
   }
 
-  /** Runs after an event of the driver, and after a signal on any wait queue that has no dedicated job. */
+  /** Runs after the media driver sends an event, and after a wake-up from any wait queue that has no job of its own. */
   #onSignal(): number {
     const { hasDriverEvents } = this.#dependencies.shared.aeron;
     const workCount = hasDriverEvents ? this.#invokeClient() : 0;
@@ -145,7 +145,7 @@ export class ConsensusModuleAgent implements Agent {
     return workCount;
   }
 
-  /** Runs the start task. A member that can't start terminates. */
+  /** Advances the startup task. If startup fails, the member terminates. */
   #start(): number {
     const { shared, serviceLink } = this.#dependencies;
     this.#startTask ??= this.#newStart();

@@ -36,7 +36,7 @@ export interface TransferLeadershipOptions {
 
 /** A consensus module that this process has launched. */
 export class ConsensusModule implements AsyncDisposable {
-  /** Every setting as resolved. */
+  /** All settings, with defaults applied. */
   readonly config: ConsensusModuleConfig;
   /**
    * Settles when the module has stopped. It resolves after `close` or a shutdown of the cluster, and rejects after a
@@ -65,7 +65,7 @@ export class ConsensusModule implements AsyncDisposable {
     return await ConsensusModule.launchPlanned(await planConsensusModule(options));
   }
 
-  /** @internal As `launch`, with options that are resolved already. */
+  /** @internal Like `launch`, but takes options that are already resolved. */
   static async launchPlanned(plan: ConsensusModulePlan): Promise<ConsensusModule> {
     const { config, logger, callingThread } = plan;
     plan.signal?.throwIfAborted();
@@ -88,7 +88,7 @@ export class ConsensusModule implements AsyncDisposable {
     return this.#agent.operator.isLeader;
   }
 
-  /** @internal Whether there is another voter. */
+  /** @internal Whether there is another voter to which leadership could be transferred. */
   get hasTransferee(): boolean {
     return this.#agent.operator.hasTransferee;
   }
@@ -97,8 +97,8 @@ export class ConsensusModule implements AsyncDisposable {
    * Transfers leadership to another member, and waits until this member follows it.
    *
    * @returns the id of the new leader. It differs from `to` if another member wins the election.
-   * @throws AeronError CLUSTER if the member is not the leader or finds no transferee; TIMEOUT after
-   * `leadershipTransferTimeoutNs`; CLOSED.
+   * @throws AeronError CLUSTER if the member is not the leader or no other member can take over; TIMEOUT after
+   *   `leadershipTransferTimeoutNs`; CLOSED.
    */
   async transferLeadership(options: TransferLeadershipOptions = {}): Promise<number> {
     checkOptions('options', options, { to: Expect.int32 });
@@ -108,8 +108,8 @@ export class ConsensusModule implements AsyncDisposable {
   /**
    * Deletes old snapshots of this member, and the part of its log that no member needs.
    *
-   * @throws ConfigurationError without a number of snapshot sets; AeronError ARCHIVE if a recording is being replayed;
-   * CLUSTER during startup; CLOSED.
+   * @throws ConfigurationError if the number of snapshot sets to keep is not set; AeronError ARCHIVE if a recording is
+   *   being replayed; CLUSTER during startup; CLOSED.
    */
   async purge(options: PurgeOptions = {}): Promise<PurgeResult> {
     checkOptions('options', options, { snapshotCount: Expect.integer(1), isDryRun: Expect.boolean });
@@ -119,7 +119,7 @@ export class ConsensusModule implements AsyncDisposable {
   /**
    * Runs the duty cycles when the application calls `invoke()`.
    *
-   * @throws ConfigurationError unless it was launched with `callingThread: 'invoked'`.
+   * @throws ConfigurationError unless the module was launched with `callingThread: 'invoked'`.
    */
   get invoker(): AgentInvoker {
     const { invoker } = this.#runningServer;

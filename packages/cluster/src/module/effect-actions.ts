@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Steps the consensus rules, and executes their effects, each through the responsible part of the module. */
+/** Passes inputs to the consensus rules, and has the responsible part of the module execute each resulting effect. */
 
 import { AgentTerminationError } from '@aeron/core';
 import {
@@ -45,7 +45,7 @@ const REJECTION_ADVICE =
 /** If more time than this passes between two duty cycles, the member counts as stalled. */
 const MAX_CYCLE_NS = 250_000_000;
 
-/** Passes inputs to the consensus rules one at a time, with a clock that excludes the stalls of this member. */
+/** Passes inputs to the consensus rules one at a time. Their clock does not advance while this member is stalled. */
 export class RuleRunner {
   readonly #view: ConsensusView;
   readonly #now: CycleTime;
@@ -65,9 +65,10 @@ export class RuleRunner {
    * Passes an input to the consensus rules, and executes their effects. Inputs that are submitted in the meantime are
    * queued.
    *
-   * @returns the number of effects. They count as work, because a driver in this thread may have messages to send.
+   * @returns the number of effects. The caller reports it as work done, because a driver in this thread may now have
+   *   messages to send.
    * @throws AgentTerminationError for any error. After an error, the state of the consensus rules may disagree with the
-   * disk, or with what this member has acknowledged to other members.
+   *   disk, or with what this member has acknowledged to other members.
    */
   readonly submit = (input: Input): number => {
     if (this.#isStepping) {
@@ -291,8 +292,9 @@ export class EffectActions {
    * Reports that this member refused to truncate entries that it knows to be committed.
    *
    * If the archives do not sync, a majority can really lose committed entries, and the leader's log must then win. So a
-   * member that does not sync discards its commit position, and removes its snapshots beyond the common position. After
-   * a restart it can follow the leader. Until then, its log still has the conflicting entries.
+   * member that does not sync discards its commit position, and removes its snapshots beyond the last position that its
+   * log shares with the leader's. After a restart it can follow the leader. Until then, its log still has the
+   * conflicting entries.
    */
   #onTruncationRejected({ commonPosition, reason }: TruncationRejected): void {
     const { memberFiles, onError, recordingLog, syncLevel } = this.#dependencies;
@@ -372,7 +374,7 @@ export class EffectActions {
     this.#hasShutdownSnapshotFailed ||= isLast;
   }
 
-  /** Tells the services to terminate, once no snapshot is being stored in the background. The rules limit this wait. */
+  /** Tells the services to terminate, once no snapshot is being stored. The consensus rules time out this wait. */
   *#terminateServices(logPosition: number): Task<void> {
     yield* until('AWAIT_SNAPSHOT', () => !this.isStoringSnapshot || undefined);
     this.#dependencies.serviceLink.post('ServiceTerminationPosition', { logPosition, ackRequired: true });

@@ -83,7 +83,9 @@ export class Housekeeping {
     this.#parts.status.onFailure(error, this.#dependencies.platform.clock.nanoTime());
   }
 
-  /** A member without a leader keeps measuring its disk latency, because the election timeouts depend on it. */
+  /**
+   * Polls the member's files. Without a leader, it also measures disk latency, which the election timeouts depend on.
+   */
   #pollMemberFiles(nowNs: number): void {
     const { config, memberFiles } = this.#dependencies;
     try {
@@ -135,7 +137,7 @@ export class Housekeeping {
     reserve.poll(nowNs);
     maintenance.isDiskLow = reserve.isNear;
     if (reserve.isClosed) {
-      state.sessions.refresh(nowNs / NS_PER_MS, false); // the ingress is not read, so no session may time out
+      state.sessions.refresh(nowNs / NS_PER_MS, false); // ingress is paused, so sessions must not time out
     }
     if (view.isAppending) {
       clients.pollSessions(nowNs);

@@ -1,23 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides when the parts of an active member run. Each source of inputs is a job. When one of these jobs did work, the
- * member acts on the inputs in the same pass over the jobs. A member that is in the middle of something, such as an
- * election, polls all jobs instead of waiting for them to be woken.
+ * member acts on the inputs in the same pass over the jobs. During a multi-step operation, such as an election, the
+ * member polls all jobs instead of waiting for them to be woken.
  */
 import type { CycleTime, Job } from '@aeron/core/internal';
 
 /** The interval at which the consensus rules get a tick. */
 export const RULES_TICK_NS = 1_000_000;
-/** How long the member busy-polls after a driver event, so that sleep does not delay a handshake's next steps. */
+/**
+ * How long the member busy-polls after a driver event, so that sleeping does not delay the next steps of a handshake.
+ */
 const BUSY_POLL_NS = 100_000_000;
-/** The member's stages in the schedule. The client's conductor and the signals of images run in an earlier stage. */
+/**
+ * The stages in which the member's jobs run. The Aeron client's conductor and image wake-ups run in an earlier stage.
+ */
 const INPUT_STAGE = 1;
 const ADVANCE_STAGE = 2;
 
 export class MemberSchedule {
-  /** The job that advances the member after the input jobs have run. */
+  /** The job that acts on the inputs after the input jobs have run. For example, it appends or reads log entries. */
   readonly advanceJob: Job;
-  /** Whether the member may stop polling, because any new work other than heartbeats and timeouts wakes a job. */
+  /** Whether the member may stop polling. It may if all new work, except heartbeats and timeouts, will wake a job. */
   canIdle = false;
   readonly #now: CycleTime;
   readonly #slowJob: Job;
@@ -78,7 +82,8 @@ export class MemberSchedule {
   planNextPass(isSettled: boolean): void {
     const couldIdle = this.canIdle;
     this.canIdle = isSettled && this.#now.ns >= this.#busyPollUntilNs;
-    // Poll once more after becoming idle, because the change may have enabled an input whose job has already run.
+    // Poll once more after becoming idle: the state change may have unblocked an input whose job already ran in this
+    // pass.
     if (!this.canIdle || !couldIdle) {
       for (const job of this.#inputJobs) {
         job.poll();

@@ -10,10 +10,10 @@ import { AtomicBuffer, copyLongs, Expect } from '@aeron/core/internal';
 /** Buffer views up to this length are cached, so that small messages cause no allocation. */
 const MAX_CACHED_LENGTH = 2048;
 
-/** The message lengths that a stream accepts. */
+/** Validates the length argument of `tryClaim`: from 0 to the largest message length of any stream. */
 export const CLAIM_LENGTH = Expect.integer(0, computeMaxMessageLength(TERM_MAX_LENGTH));
 
-/** The returned buffers share memory, so each is valid only until the next one is requested. */
+/** A pool of exactly sized buffers. They share memory, so each is valid only until the next one is requested. */
 export class BoundedBuffers {
   #memory = new Uint8Array(MAX_CACHED_LENGTH);
   /** The most recently returned buffer, cached because messages often have the same length. */
@@ -34,10 +34,11 @@ export class BoundedBuffers {
     return buffer;
   }
 
-  /** Returns a header with the same values, which references neither the term nor the image. */
+  /** Returns a copy of the header that holds no reference to the term buffer or the image. */
   copyHeader(header: Header): Header {
     if (this.#headerBuffer.bytes.length === 0) {
-      this.#headerBuffer = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH); // the old buffer was transferred
+      // the application transferred the old buffer to another thread
+      this.#headerBuffer = AtomicBuffer.allocate(DATA_HEADER_BLOCK_LENGTH);
     }
     copyLongs(this.#headerBuffer, 0, header.buffer, header.offset, DATA_HEADER_BLOCK_LENGTH);
     const copy = this.#header;
@@ -50,7 +51,7 @@ export class BoundedBuffers {
   }
 
   #take(length: number): AtomicBuffer {
-    // The memory is empty if the application has transferred it to another thread.
+    // `#memory` has length 0 if the application has transferred it to another thread.
     return length === this.#lastBuffer.capacity && length < this.#memory.length
       ? this.#lastBuffer
       : this.#takeUncached(length);

@@ -17,7 +17,7 @@ export function addConcurrentPublication(
 }
 
 /**
- * Maximum concurrent requests for egress publications, by a new leader or for the connecting clients of one identity.
- * The driver runs commands in order, so a thousand such requests would delay the election's commands.
+ * The maximum number of egress publications that a new leader adds concurrently. It also applies to the connecting
+ * clients of each identity. The driver runs commands in order, so a thousand pending adds would delay an election.
  */
 export const MAX_CONCURRENT_EGRESS_ADDS = 16;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The requests that list or change the members. Clients, tools and members all send the same ones. See
+ * The requests that list or change the members. Clients, tools and members all use the same request format. See
  * docs/internals/consensus.md#membership-changes.
  */
 
@@ -9,10 +9,10 @@ import { AeronError } from '@aeron/core';
 import { withFields } from '@aeron/core/internal';
 import type { MemberRole } from '../consensus/configuration.ts';
 
-/** The maximum length of a request string. A response repeats parts of its request, and must fit one message. */
+/** The maximum length of a request's strings. The response repeats parts of them, and must fit into one message. */
 const MAX_REQUEST_LENGTH = 3000;
 
-/** In the order of their codes on the wire. */
+/** An action's index in this array is its code on the wire. */
 const MEMBER_ACTIONS = ['list', 'add', 'addStandby', 'promote', 'move', 'remove', 'find', 'withdraw'] as const;
 
 /**
@@ -25,20 +25,20 @@ export interface MemberRequest {
   readonly action: (typeof MEMBER_ACTIONS)[number];
   /** The id or the address of a member. */
   readonly target: string;
-  /** The new address, for a move. */
+  /** The member's new address, if the action is `move`. */
   readonly address: string;
 }
 
-/** In the order of their codes on the wire. */
+/** A response code's index in this array is its value on the wire. */
 export const RESPONSE_CODES = ['DONE', 'RETRY', 'REJECTED', 'STARTED'] as const;
 
 export interface MemberResult {
-  /** STARTED is like RETRY, except that the change may now complete without another request. */
+  /** STARTED is like RETRY, but the change has begun, and may complete even if the request is not sent again. */
   readonly code: (typeof RESPONSE_CODES)[number];
   readonly text: string;
   /** The id of the member that the request is about. It is set when the request is done. */
   readonly memberId?: number | undefined;
-  /** The response to `list`. */
+  /** The state of each member, if the action was `list`. */
   readonly states?: readonly MemberState[];
 }
 
@@ -50,13 +50,15 @@ export interface MemberState {
   readonly isReachable: boolean;
   /** Whether the member is reachable, and has caught up. */
   readonly isInSync: boolean;
-  /** The time since the leader's last contact with the member; -1 if there was no contact since it became leader. */
+  /**
+   * The time since the leader's last contact with the member; -1 if there has been none since the leader's election.
+   */
   readonly lastContactAgeMs: number;
   /** The bytes of committed log that the member was missing at the last contact; -1 if the leader does not know. */
   readonly lagBytes: number;
   /** The release that the member last ran, with the commit, such as `0.1.0+1a2b3c4d5e`. Empty if unknown. */
   readonly build: string;
-  /** The highest feature level that this build can run; 0 if the leader does not know. */
+  /** The highest feature level that the member's build supports; 0 if the leader does not know. */
   readonly newestLevel: number;
   /**
    * The `aeron.cluster.app.version` that the member last ran, as major * 65536 + minor * 256 + patch; 0 if the leader
@@ -70,8 +72,8 @@ export interface ClusterMemberInfo extends MemberState {
   /** The member's id. It is never given to another member of the cluster. */
   readonly id: number;
   /**
-   * `host:port` as given to `serve`. If the member's other ports are not the five that follow this port, the address
-   * lists all its endpoints.
+   * The member's `host:port`, as given to `serve`. A member normally uses this port and the next five. If it uses other
+   * ports, the address lists all its endpoints.
    */
   readonly address: string;
   readonly role: MemberRole;

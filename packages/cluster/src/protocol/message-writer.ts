@@ -15,7 +15,7 @@ export type ClusterMessageFields<Name extends ClusterMessageName> = Parameters<
   SbeMessageOf<ClusterMessages, Name>['set']
 >[0];
 
-/** Enough bytes for any message, not counting its groups and variable-length fields. */
+/** An upper bound on the length of any message, excluding its repeating groups and variable-length fields. */
 const FIXED_LENGTH = 256;
 /** The bytes reserved for each element of a repeating group. */
 const ELEMENT_LENGTH = 64;
@@ -27,7 +27,7 @@ export class MessageWriter {
   #buffer = AtomicBuffer.allocate(INITIAL_LENGTH);
   readonly #trailer: AtomicBuffer | undefined;
 
-  /** @param trailer a few bytes that follow each message. */
+  /** @param trailer bytes to append to each message. */
   constructor(trailer?: AtomicBuffer) {
     this.#trailer = trailer;
   }

@@ -2,7 +2,7 @@
 /** A running service cannot load a snapshot, so a member replaces its state by restarting its module and services. */
 import { AeronError, AgentTerminationError, isAeronError, type MessageText, withFields } from '@aeron/core/internal';
 
-/** Returns the error that the agent of the module or of a service throws to restart. See `startRestartable`. */
+/** Returns the error that the consensus module or a service throws to request a restart. See `startRestartable`. */
 export function restartRequest(reason: MessageText): AgentTerminationError {
   const cause = new AeronError('CLUSTER_RESTART', reason);
   return new AgentTerminationError(withFields`consensus module and services must restart: ${reason}`, { cause });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Accepts two requests that Java Aeron applications send without their last field and its length prefix. A Java member
- * reads zeros beyond the end of such a message, and so treats the field as empty.
+ * Java Aeron applications send two request types without the last field and its length prefix. This file accepts them.
+ * A Java member reads zeros beyond the end of such a message, and so treats the field as empty.
  */
 
 import { checkMessageNotNewer } from '@aeron/codecs/internal';

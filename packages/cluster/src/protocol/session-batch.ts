@@ -7,7 +7,7 @@ import { copyPayload, type PayloadSource } from '@aeron/codecs/internal';
 import { AtomicBuffer, copyLongs } from '@aeron/core/internal';
 import { SESSION_HEADER_LENGTH } from './session-header.ts';
 
-/** A batch copies each payload twice. For a larger payload, that costs more than a separate offer. */
+/** The maximum payload length in a batch. Batching copies a payload twice, so larger ones are offered separately. */
 export const MAX_BATCHED_LENGTH = 512;
 const MAX_MESSAGE_LENGTH = SESSION_HEADER_LENGTH + MAX_BATCHED_LENGTH;
 /** Messages are 8-byte aligned, so that they can be copied word by word. */
@@ -40,10 +40,10 @@ export class SessionBatch {
     return this.messages.push(vector) < MAX_BATCH_MESSAGES;
   }
 
-  /** Offers the batch. @returns the number of leading messages that the publication accepted. */
+  /** Offers the batch. @returns the number of messages that the publication accepted, counted from the first. */
   offerTo(publication: Publication): number {
     const count = Math.max(publication.offerBatch(this.messages), 0);
-    // An offer also stops at the end of a term. The next term usually has space.
+    // `offerBatch` also stops at the end of a term buffer. Retry once, because the next term buffer usually has space.
     return count + (count < this.messages.length ? Math.max(publication.offerBatch(this.messages, count), 0) : 0);
   }
 

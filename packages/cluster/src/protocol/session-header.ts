@@ -7,7 +7,7 @@ import { CLUSTER_SCHEMA, SessionMessageHeaderFlyweight } from '@aeron/codecs/int
 import { AtomicBuffer } from '@aeron/core/internal';
 import { cloneMessage } from './clone-message.ts';
 
-/** Bytes that precede each application message. */
+/** The length in bytes of the header that precedes each application message. */
 export const SESSION_HEADER_LENGTH: number = SessionMessageHeaderFlyweight.computeLength();
 
 /** The bytes that a message takes in the log in addition to its payload. */
@@ -37,7 +37,7 @@ export function newSessionHeader(): SessionMessageHeaderFlyweight {
 /**
  * Offers a header and a message as one message.
  *
- * @param message a range of bytes, a string, or parts. `offset` and `length` choose a part of a range.
+ * @param message a range of bytes, a string, or parts. `offset` and `length` select the bytes to send.
  * @returns the same as `Publication.offer`.
  */
 export function offerWithHeader(

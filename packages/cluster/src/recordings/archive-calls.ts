@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The requests that the cluster makes to an archive, as tasks. The caller polls the session, or uses `withArchive`. */
+/** The cluster's requests to an archive, as tasks. The caller must poll the archive session, or use `withArchive`. */
 
 import type { ArchiveClientConfig, RecordingDescriptor } from '@aeron/archive';
 import { awaitDone, findActiveRecording, listCorruption, protectRecordings } from '@aeron/archive/internal';
@@ -20,7 +20,7 @@ export function* describeRecording(
   return request.descriptors[0];
 }
 
-/** @returns the end of a recording, which may be active. */
+/** @returns the position up to which a recording has been written. The recording may still be active. */
 export function* recordedPosition(archive: ArchiveSession, recordingId: number): Task<number> {
   return (yield* awaitDone('ASK_POSITION', archive.request('MaxRecordedPositionRequest', { recordingId }))).relevantId;
 }
@@ -29,7 +29,8 @@ export function* recordedPosition(archive: ArchiveSession, recordingId: number):
 export function* durablePosition(archive: ArchiveSession, recordingId: number): Task<number | undefined> {
   const request = archive.request('DurablePositionRequest', { recordingId });
   try {
-    // Detects support: a Java archive ignores DurablePositionRequest, but responds to this later request.
+    // A Java archive ignores DurablePositionRequest. To detect that, send a second request that every archive responds
+    // to.
     yield* awaitDone('ASK_DURABLE', archive.request('StartPositionRequest', { recordingId }));
     return request.isDone ? (yield* awaitDone('ASK_DURABLE', request)).relevantId : undefined;
   } finally {
@@ -38,8 +39,8 @@ export function* durablePosition(archive: ArchiveSession, recordingId: number): 
 }
 
 /**
- * Completes when a recording is durable up to a position, whatever the archive's sync level. A Java archive can't be
- * asked to sync, and follows only its own setting.
+ * Completes when a recording is durable up to a position, whatever the archive's sync level. With a Java archive, which
+ * can't be asked to sync, it completes immediately.
  *
  * @throws ArchiveError if a sync fails; AeronError TIMEOUT if the disk stalls.
  */
@@ -61,7 +62,7 @@ export function* makeDurable(archive: ArchiveSession, recordingId: number, posit
   }
 }
 
-/** Makes a whole recording durable. Call it only when nothing more will be added to the recording. */
+/** Makes an entire snapshot recording durable. Call it only after the last message of the snapshot was written. */
 export function* makeSnapshotDurable(archive: ArchiveSession, recordingId: number): Task<void> {
   yield* makeDurable(archive, recordingId, yield* snapshotLength(archive, recordingId));
 }
@@ -71,7 +72,7 @@ export function* snapshotLength(archive: ArchiveSession, recordingId: number): T
   return activePosition(archive, recordingId) ?? (yield* stoppedPosition(archive, recordingId));
 }
 
-/** @returns the position in the counter of a recording; undefined unless the recording is active. */
+/** @returns the value of the recording's position counter; undefined unless the recording is active. */
 export function activePosition({ aeron, archiveId }: ArchiveSession, recordingId: number): number | undefined {
   return findActiveRecording(aeron.countersReader, (key) => key.recordingId === recordingId, archiveId)?.position;
 }
@@ -135,7 +136,7 @@ export function* withArchive<Result>(
 
 /**
  * Runs a task that is part of the member's startup. If the task fails, and the archive found new corruption in the
- * meantime, the member restarts. Such corruption occurred after the recordings were verified.
+ * meantime, the member restarts, so that its recordings are verified again.
  */
 export function* restartOnCorruption<Result>(archive: ArchiveSession, task: Task<Result>): Task<Result> {
   const oldCorruption = JSON.stringify(yield* withPolling(archive, listCorruption(archive)));

@@ -32,9 +32,9 @@ import { awaitSync, type RepairResult, repairBlocks } from './repair-blocks.ts';
 
 export interface CopiedFiles {
   readonly fileCount: number;
-  /** The bytes that came from the sources. */
+  /** The number of bytes that were copied from the sources. */
   readonly length: number;
-  /** The files with blocks that no source delivered. They are marked as unverified. */
+  /** The files with blocks that no source could supply. These files are marked as unverified. */
   readonly incomplete: readonly (Target & RepairResult)[];
 }
 
@@ -63,8 +63,8 @@ export class FileCopier {
   }
 
   /**
-   * Completes when the files are verified and durable. Without sources it changes no file, so the services may run
-   * concurrently.
+   * Completes when the files are verified and durable. If `sources` is empty, no file is changed, so the services may
+   * run concurrently.
    *
    * @param sources in the order in which to try them. They are closed at the end.
    * @throws AeronError SNAPSHOT_UNUSABLE for the first file that no source delivered; Error if the local disk fails.

@@ -21,7 +21,7 @@ const HEDGE_DELAY_NS = 500e6;
 const ZEROS_LENGTH = 512 * 1024;
 const OTHER_INCARNATION = 'its copy is from another incarnation of the cluster';
 
-/** The sources of service files. Each is connected lazily, only if the preceding sources fail to deliver. */
+/** The sources of service files. A source is connected only if the sources before it fail to supply the data. */
 export class SourcePool {
   readonly sources: readonly FileSource[];
   readonly #clock: Clock;
@@ -37,7 +37,9 @@ export class SourcePool {
     this.#connectLimitNs = connectLimitNs;
   }
 
-  /** Polls the sources. Keep calling it during long work, because an archive closes sessions that are not read. */
+  /**
+   * Polls the sources. Call it regularly during long operations, because an archive closes sessions that aren't read.
+   */
   poll(): void {
     for (const source of this.#requestedNs.keys()) {
       source.poll();
@@ -47,7 +49,7 @@ export class SourcePool {
   /**
    * Waits for the next source that can be read. The result is undefined if none is left.
    *
-   * @param problems the sources to skip, each with its problem. Sources that can't be reached are added to it.
+   * @param problems the sources to skip, each with the reason. Unreachable sources are added to this map.
    */
   *next(problems: Map<FileSource, string>): Task<FileSource | undefined> {
     for (;;) {
@@ -88,10 +90,7 @@ export class SourcePool {
     }
   }
 
-  /**
-   * Whether the source responded to all reads without an error. A member that is starting, for example, responds with
-   * errors.
-   */
+  /** Whether all reads from the source succeeded. Reads fail, for example, while the source member is starting. */
   hasResponded(source: FileSource): boolean {
     return source.poll() === true && !this.#failedSources.has(source);
   }
@@ -103,7 +102,7 @@ export class SourcePool {
   }
 }
 
-/** Receives bytes in file order. The function may keep the array. */
+/** Receives the fetched bytes in file order. The array is not reused, so the callback may keep it. */
 type OnBytes = (position: number, bytes: Uint8Array) => void;
 
 export interface FetchResult {
@@ -111,18 +110,21 @@ export interface FetchResult {
   readonly missing: readonly ByteRange[];
   /** Why each source did not deliver the missing ranges. See `problemsText`. */
   readonly problems: ReadonlyMap<FileSource, string>;
-  /** True if the fetched blocks do not match the local prefix. Discard the fetched blocks, and fetch the whole file. */
+  /**
+   * True if the fetched blocks don't continue the local start of the file. If so, discard them and fetch the whole
+   * file.
+   */
   readonly isPrefixForeign?: boolean;
-  /** A source that delivered blocks of another incarnation. Discard them, and fetch again without this source. */
+  /** A source that supplied blocks of another incarnation. If set, discard the blocks and fetch again without it. */
   readonly foreignSource?: FileSource | undefined;
 }
 
 export interface FetchedFile {
   readonly serviceId: number;
   readonly file: ListedFile;
-  /** The sources to skip, because they were a `foreignSource` for this file. */
+  /** The sources to skip, because an earlier attempt found that their copy is from another incarnation. */
   readonly without?: readonly FileSource[];
-  /** True to skip the incarnation check, which an earlier attempt has done and which may read the whole file. */
+  /** True to skip the incarnation check, because an earlier attempt has done it. The check may read the whole file. */
   readonly isRetry?: boolean;
 }
 
@@ -131,7 +133,7 @@ export function problemsText(problems: FetchResult['problems']): string {
 }
 
 /**
- * Delivers the bytes of a file that follow a prefix, with zeros for ranges that are abandoned or missing.
+ * Fetches the bytes of a file after `prefix`, and passes them to `onBytes`. Abandoned and missing ranges are zeros.
  *
  * @throws only what `onBytes` throws.
  */
@@ -249,7 +251,10 @@ class BlockRangeFetch {
     return undefined;
   }
 
-  /** Whether a source's blocks before `position` are from another incarnation, e.g. if its block boundaries differ. */
+  /**
+   * Whether a source's copy and the data before `position` are from different incarnations. Different block boundaries
+   * are one sign of that.
+   */
   *#isContradicted(position: number, problems: Map<FileSource, string>): Task<boolean> {
     for (const [source, reader] of this.#readers) {
       const mayBeWithin = source !== this.#source && reader.isHeaderMissingAt(position) && !this.#request.isRetry;

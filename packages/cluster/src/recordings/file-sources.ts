@@ -13,7 +13,7 @@ import type { CopySource } from './replicate.ts';
 
 /** The term length for archive responses. The default is the minimum, which allows only 32 KiB in flight. */
 const RESPONSE_TERM_LENGTH = '1m';
-/** The maximum number of polls of the session in one step. One poll reads about one chunk. */
+/** The maximum number of times that one `poll` polls the archive session. Each time, it reads about one chunk. */
 const POLLS_PER_STEP = 64;
 
 export interface FileRange {
@@ -26,7 +26,7 @@ export interface FileRange {
 export interface FileSource {
   /** The name of the source in error messages. */
   readonly label: string;
-  /** The incarnation id of its files, if that is known. */
+  /** The id of the cluster incarnation that wrote the source's files, if known. */
   readonly incarnation?: string;
   /**
    * Polls the connection. The first call starts to connect.
@@ -39,8 +39,8 @@ export interface FileSource {
    * completes, and may be left unfinished.
    *
    * @returns unverified bytes, with zeros for what can't be read. The result is shorter than the range only where the
-   * source's copy ends.
-   * @throws Error if the source has nothing more of this file.
+   *   source's copy ends.
+   * @throws Error if the source can't supply any more of this file.
    */
   read(range: FileRange): Task<Uint8Array>;
   /** Notifies the owner of the copy that the block at this position is corrupt. It never throws. */
@@ -121,7 +121,8 @@ export class ArchiveFileSource implements FileSource {
       }
       return bytes;
     } catch (error) {
-      // A Java archive never responds, so a timeout fails the whole source. Otherwise every file would time out.
+      // A Java archive never responds to this request. So mark the source as failed, or every file would time out in
+      // turn.
       this.#failure ??= request.error?.code === 'TIMEOUT' ? request.error.message : undefined;
       throw error;
     }
@@ -151,7 +152,10 @@ export function directorySource(files: Files, clusterDirectory: string): FileSou
   };
 }
 
-/** Lets other members and backups read this member's files. The response is the ms since the last read, or -1. */
+/**
+ * Lets other members and backups read this member's service files. The archive responds with the milliseconds since
+ * their last read, or -1.
+ */
 export function shareFiles(
   archive: ArchiveSession,
   config: { readonly clusterId: number; readonly servicesDirectoryName: string },

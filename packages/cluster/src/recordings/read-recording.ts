@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads the messages of a recording by a replay. The caller polls the session. */
+/** Reads the messages of a recording by replaying it. The caller must poll the archive session. */
 import type { Replay } from '@aeron/archive';
 import { openReplay } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
@@ -24,7 +24,7 @@ export interface RecordingRange extends ReplaySource {
   readonly stopPosition: number;
 }
 
-/** Receives a whole message, and the position at which it ends. @returns true if no further message is wanted. */
+/** Receives a reassembled message, and the position at which it ends. @returns true to stop reading. */
 export type OnMessage = (buffer: AtomicBuffer, offset: number, length: number, position: number) => boolean;
 
 /** Replays a range, and passes its messages to `onMessage`. See `readReplay`. */

@@ -17,7 +17,7 @@ export interface RecordingSource {
   readonly sourceLocation: SourceLocationName;
 }
 
-/** The recording stops automatically when its stream ends. */
+/** A recording in the local archive. It stops automatically when its stream ends. */
 export class Recording {
   readonly #archive: ArchiveSession;
   readonly #request: ArchiveRequest;
@@ -50,7 +50,7 @@ export class Recording {
         : archive.request('ExtendRecordingRequest2', { ...fields, recordingId }, listener);
   }
 
-  /** Valid after `started()` has completed. */
+  /** The id of the recording. Valid after `started()` has completed. */
   get recordingId(): number {
     return this.#recordingId;
   }
@@ -59,7 +59,7 @@ export class Recording {
   get position(): number {
     if (this.#counterId !== NULL_COUNTER_ID) {
       const position = this.#archive.aeron.countersReader.getCounterValue(this.#counterId);
-      // The value counts only if the recording is still active afterwards, because the counter may have been reused.
+      // Use the value only if the recording is still active after the read, because the counter may have been reused.
       if (position > this.#position && this.#isActive) {
         this.#position = position;
       }
@@ -67,7 +67,7 @@ export class Recording {
     return this.#position;
   }
 
-  /** The reason why the archive stopped recording; undefined if it has not. */
+  /** The reason why the archive stopped recording, or undefined if it has not stopped. */
   get failure(): Error | undefined {
     const hasStopped = this.#hasStopped || (this.#counterId !== NULL_COUNTER_ID && !this.#isActive);
     if (this.#asyncError === undefined && hasStopped) {
@@ -111,7 +111,7 @@ export class Recording {
     }
   }
 
-  /** Asks the archive to unsubscribe, as soon as it has subscribed. Idempotent. */
+  /** Asks the archive to stop recording. If the start request is pending, it waits for that first. Idempotent. */
   stop(): void {
     const request = this.#request;
     if (!request.isDone) {
@@ -125,7 +125,7 @@ export class Recording {
     }
   }
 
-  /** Stops, and completes when the archive has unsubscribed. */
+  /** Stops the recording. Completes when the archive has unsubscribed from the stream. */
   *stopped(): Task<void> {
     yield* until('START_RECORDING', () => this.#request.isDone || undefined);
     this.stop();

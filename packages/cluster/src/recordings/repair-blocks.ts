@@ -11,21 +11,21 @@ import { type FetchedFile, type FetchResult, fetchBlockRange, type SourcePool } 
 import type { FileSource } from './file-sources.ts';
 
 /**
- * Maximum bytes of a block range to buffer in memory. The rest is fetched again for writing.
+ * The maximum bytes of a block range to buffer in memory. Blocks beyond that are fetched a second time to be written.
  *
  * Nothing is written until the range's final checksum proves that its blocks are from this incarnation, because wrong
  * blocks would look intact once written.
  */
 const MAX_BUFFERED_BYTES = 48 * 1024 ** 2;
-/** The connect timeout for a source, when the member can run without the blocks that it is repairing. */
+/** The timeout for connecting to a block source, if the member can run without the blocks under repair. */
 export const CONNECT_LIMIT_NS = 2.5e9;
 
 interface RepairTarget extends FetchedFile {
   readonly files: Files;
   readonly directory: string;
-  /** True if the sources may be from another incarnation, so blocks must chain to a known checksum. */
+  /** Whether the sources may be from another incarnation. If so, a known checksum must verify all blocks. */
   readonly needsVerification?: boolean;
-  /** Called if a write hits a bad sector. That sector may also have held a part of a block outside the block range. */
+  /** Called if a write hits a bad sector. That sector may also hold part of a block outside the repaired range. */
   readonly onBadSector?: () => void;
 }
 
@@ -65,9 +65,9 @@ export function* repairBlocks(
 function* repairBlockRange(pool: SourcePool, target: RepairTarget, blockRange: BlockRange): Task<RepairResult> {
   const { held, bufferedEnd, without, ...fetched } = yield* fetchToMemory(pool, target, blockRange);
   if (fetched.isPrefixForeign) {
-    // The fetched blocks do not continue the local blocks before the block range, so one of the two is from another
-    // incarnation. The repair restarts at an earlier position, and accepts only blocks that chain to the known checksum
-    // at the end.
+    // The checksums show that the fetched blocks do not continue the preceding local blocks, so one side is from
+    // another incarnation. Restart the repair at an earlier position, and accept only blocks that the known final
+    // checksum verifies.
     const from = neededBlockRanges(target.file).findLast((each) => each.from <= blockRange.from)?.from ?? 0;
     const widerRange = { ...blockRange, from, previousChecksum: undefined };
     const repaired = yield* repairBlockRange(pool, { ...target, needsVerification: true }, widerRange);
@@ -98,7 +98,7 @@ function* repairBlockRange(pool: SourcePool, target: RepairTarget, blockRange: B
   return { missing, problems: fetched.problems, writtenLength };
 }
 
-/** Fetches a block range into memory. Retries without any source that delivers blocks of another incarnation. */
+/** Fetches a block range into memory. If a source delivers blocks of another incarnation, retries without it. */
 function* fetchToMemory(pool: SourcePool, target: RepairTarget, blockRange: BlockRange) {
   for (const without: FileSource[] = []; ; ) {
     const held: (readonly [position: number, bytes: Uint8Array])[] = [];

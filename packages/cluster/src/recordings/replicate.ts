@@ -24,14 +24,14 @@ export interface CopySource {
   /** The channel on which the other archive responds. By default it is a setting of the local archive. */
   readonly responseChannel?: string | undefined;
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
-  /** Called after each recording, also if its copy failed. */
+  /** Called when the replication of each recording ends, even if it failed. */
   readonly onEnded?: ((copy: Readonly<Copy>) => void) | undefined;
 }
 
 /** The state of a replication. */
 export interface Copy {
   readonly srcRecordingId: number;
-  /** -1 requests a new recording. */
+  /** The id of the local recording. -1 requests a new recording. */
   dstRecordingId: number;
   position: number;
   /** Whether the copy has reached the end of its source. */
@@ -45,7 +45,7 @@ interface ReplicateOptions {
   readonly onProgress?: (position: number) => void;
 }
 
-/** The archive of another member. */
+/** Returns the replication source for another member's archive. */
 export function memberSource(
   config: ConsensusModuleConfig,
   archive: ArchiveSession,
@@ -63,7 +63,7 @@ export function memberSource(
   return { ...source, replicationChannel: uri.toString(), responseChannel: uri.toString() };
 }
 
-/** The archive with this control endpoint. */
+/** Returns the replication source for the archive at this control endpoint. */
 export function sourceAt(config: ConsensusModuleConfig, archive: ArchiveSession, endpoint: string): CopySource {
   const uri = ChannelUri.parse(config.leaderArchiveControlChannel);
   uri.put('endpoint', endpoint);
@@ -155,8 +155,8 @@ function stopReplication(archive: ArchiveSession, request: ArchiveRequest): void
 
 // Copies stopped recordings from another archive. The caller polls the session of the local archive.
 //
-// Before each copy, the member's record stores a random session id, which the archive then stores with the copy. So a
-// copy that never reached recording.log can be found and deleted, even after a crash, without the risk of deleting
+// Before each copy, a random session id is stored in the member record, and the archive stores it with the copy. So a
+// copy that was never added to recording.log can be found and deleted, even after a crash, without the risk of deleting
 // another recording. See docs/internals/recovery.md#repairing-a-member.
 //
 // @source aeron-cluster/RecordingReplication, aeron-cluster/SnapshotReplication
@@ -195,16 +195,16 @@ export function* copySnapshots<Snapshot extends { readonly recordingId: number }
   }
 }
 
-/** Deletes pending copies that recording.log does not list. Add finished copies to recording.log first. */
+/** Deletes pending copies that recording.log does not list. Callers must add finished copies to it first. */
 export function* deleteOrphanedCopies(archive: ArchiveSession, memberFiles: MemberFiles): Task<void> {
   for (const pending of memberFiles.record.pendingCopies) {
     const recordings = yield* listRecordings(archive, pending.minRecordingId);
     const id = recordings.find(({ sessionId }) => sessionId === pending.sessionId)?.recordingId;
-    // A standby's entry does not count, because its recording id belongs to another archive.
+    // Ignore standby snapshot entries, because their recording ids belong to another archive.
     const isStored = memberFiles.recordingLog.entries.some(
       ({ type, recordingId }) => type !== 'STANDBY_SNAPSHOT' && recordingId === id,
     );
-    // A copy that is still in use stays pending, so that it does not prevent startup. The next sweep retries.
+    // A copy that can't be deleted yet stays pending, so that it does not block startup. The next call retries.
     if (id === undefined || isStored || (yield* deleteCopy(archive, id))) {
       memberFiles.change({ pendingCopies: memberFiles.record.pendingCopies.filter((each) => each !== pending) });
     }

@@ -57,11 +57,11 @@ import { type Recording, recordPublication } from './recording.ts';
 
 const TYPE_IDS = { module: 1, service: 2 } as const;
 
-/** The recording id in a service's ack when the snapshot is written in the background. `SnapshotWritten` follows. */
+/** The recording id that a service acknowledges for a background snapshot. It sends `SnapshotWritten` later. */
 export const WRITTEN_IN_BACKGROUND = -2;
 
 const MIN_TERM_LENGTH = 64 * 1024;
-/** The term length above which a snapshot is written no faster. */
+/** A term length above this value does not make writing a snapshot any faster. */
 const STREAMING_TERM_LENGTH = 1024 ** 2;
 /** The term length above which the maximum message length no longer grows. */
 const MAX_TERM_LENGTH = 128 * 1024 ** 2;
@@ -88,7 +88,7 @@ export type SnapshotEntry = {
   [Name in ClusterMessageName]: readonly [Name, ClusterMessageFields<Name>, Uint8Array?];
 }[ClusterMessageName];
 
-/** In bytes. */
+/** The length of the largest message, and the total length of all messages, in bytes. */
 export interface MessageLengths {
   readonly largestLength: number;
   readonly totalLength: number;
@@ -291,7 +291,7 @@ export function* readFileLists(
 export interface StoredSnapshot {
   readonly label: SnapshotLabel;
   readonly entries: readonly StoredMessage[];
-  /** Each chunk is valid until the next one is read. */
+  /** The messages of the snapshot's body. Each is valid only until the next one is read. */
   readonly body: Iterable<{ readonly data: Uint8Array }>;
 }
 
@@ -329,7 +329,10 @@ function markerRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, void, Snapsho
   });
 }
 
-/** @throws AeronError SNAPSHOT_UNUSABLE unless the result is between 0.0.1 and the writer's version. */
+/**
+ * Decodes a marker's `minReaderVersion`. @throws AeronError SNAPSHOT_UNUSABLE unless it is between 0.0.1 and
+ * `appVersion`.
+ */
 function minReaderVersionOf({ appVersion, index }: { readonly appVersion: number; readonly index: number }): number {
   if (index < 0 || (index > 0 && index >= appVersion)) {
     const details = withFields`index=${index} appVersion=${formatVersion(appVersion)}`;
@@ -380,7 +383,7 @@ export function* verifySnapshot(
   }
 }
 
-/** Returns the owner of the snapshot at this index of a set. The module's snapshot comes first. */
+/** Returns who wrote the snapshot at this index of a snapshot set. The consensus module's comes first. */
 export function ownerAt(index: number): SnapshotLocation['owner'] {
   return index === 0 ? 'module' : 'service';
 }

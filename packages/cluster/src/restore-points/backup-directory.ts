@@ -45,7 +45,7 @@ export function isMirror(files: Files, directory: string): boolean {
 export class BackupDirectory {
   readonly path: string;
   readonly parts: PartStore;
-  /** Oldest first. */
+  /** The readable restore points, oldest first. */
   points: readonly RestorePoint[] = [];
   /** The restore points whose manifests can't be read. */
   corruptIds: readonly number[] = [];
@@ -98,15 +98,15 @@ export class BackupDirectory {
         this.#lock = this.#files.open(`${this.path}/locks/reader-${slot}`, 'open-or-create');
       }
     } catch {
-      // This process can't write to the backup, so it reads without a lock. If another command prunes the restore point
-      // in the meantime, the read fails with an error.
+      // This process can't write to the backup, so it reads without a lock. If another command deletes the restore
+      // point in the meantime, the read fails with an error.
     }
     return this.load();
   }
 
   load(): this {
     const pointsById = new Map<number, RestorePoint | undefined>();
-    // Lists again after reading, because a backup in follow mode may replace its restore point in the meantime.
+    // List the ids again after reading, because a backup with --follow may replace a restore point meanwhile.
     let ids = this.#listIds();
     for (; ids.some((id) => !pointsById.has(id)); ids = this.#listIds()) {
       for (const id of ids.filter((each) => !pointsById.has(each))) {
@@ -129,7 +129,7 @@ export class BackupDirectory {
     this.storeUnfinished(undefined);
   }
 
-  /** Saves the files copied so far for the unfinished restore point. The next run verifies their parts before reuse. */
+  /** Saves the list of files copied for the unfinished restore point. The next run verifies them before reuse. */
   storeUnfinished(copied: PointFiles | undefined): void {
     this.unfinished = copied;
     // No power failure needs this sync, because a lost list only makes the next run copy those files again.
@@ -148,7 +148,7 @@ export class BackupDirectory {
     return this.#files.kind(this.#contradictionPath(id)) === 'file';
   }
 
-  /** Deletes manifests. Their parts stay until `sweep`. */
+  /** Deletes the manifests of these restore points. Their parts remain until `sweep` deletes them. */
   remove(ids: readonly number[]): void {
     for (const id of ids) {
       for (const path of [this.manifestPath(id), this.#contradictionPath(id)]) {
@@ -187,9 +187,7 @@ export class BackupDirectory {
     return yield* this.parts.deleteAllExcept((name) => neededNames.has(name) || isInUse(name));
   }
 
-  /**
-   * Returns the restore point with its log extended up to the snapshot of the next point, if the backup has that log.
-   */
+  /** Returns the restore point with its log extended to the next point's snapshot, if the backup has that range. */
   withExtendedLog(point: RestorePoint): RestorePoint {
     const next = this.points.find(({ bridge }) => bridge?.afterId === point.id);
     if (next?.bridge === undefined || next.log.startPosition <= point.log.stopPosition) {
@@ -244,7 +242,7 @@ export class BackupDirectory {
       try {
         return withOpenFile(this.#files, `${this.path}/locks/${name}`, 'read', (file) => file.tryLock() === 'busy');
       } catch {
-        return false; // A lock file that another user left can't be opened. That must not block pruning indefinitely.
+        return false; // Another user's leftover lock file can't be opened. It must not block pruning forever.
       }
     };
     return this.#files.list(`${this.path}/locks`).some((name) => name.startsWith('reader-') && isLocked(name));

@@ -15,7 +15,7 @@ export interface RestoreTarget {
 export interface RetentionRules {
   readonly keepLast: number | undefined;
   readonly keepWithinMs: number | undefined;
-  /** An earlier incarnation, all of whose restore points will be deleted. */
+  /** The id of an earlier incarnation whose restore points should all be deleted. */
   readonly droppedIncarnation: string | undefined;
 }
 
@@ -35,7 +35,7 @@ export function parseTarget(text: string | undefined): RestoreTarget {
   return { timeMs };
 }
 
-/** @returns a restore point whose log ends at the position, or covers the time. @throws AeronError. */
+/** Chooses the restore point for a target. For a position, its log is cut off there. @throws AeronError. */
 export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs }: RestoreTarget): RestorePoint {
   const target = position ?? timeMs;
   if (target === undefined || backup.points.length === 0) {
@@ -45,8 +45,8 @@ export function choosePoint(backup: BackupDirectory, { pointId, position, timeMs
   const points = backup.points.filter(({ id }) => id === (chosenId ?? id));
   const rangeOf = ({ log, ...point }: RestorePoint): readonly [number, number] =>
     position === undefined ? [point.startTimeMs, point.timeMs] : [log.startPosition, log.stopPosition];
-  // The oldest restore point whose own log covers the target is preferred, so that later backup runs do not change the
-  // choice. Points whose log was extended up to the next point come second, and the older log of a point comes last.
+  // Prefer the oldest restore point whose own log covers the target, so that later backup runs don't change the choice.
+  // Next try points whose log is extended up to the following point, and finally each point's `older` range.
   const candidates = [
     ...points,
     ...points.map((point) => backup.withExtendedLog(point)),
@@ -113,7 +113,7 @@ export function checkNoGap(
       throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
     }
   }
-  // After a restore, the new log's time range overlaps that of the previous incarnation, but has no entries from it.
+  // After a restore, the new incarnation's log spans times at which the old one ran, but lacks its entries.
   const predecessor = points.find(
     (point) => point.id < restored.id && point.incarnation !== restored.incarnation && point.timeMs > timeMs,
   );
@@ -179,8 +179,8 @@ export function expiredIds(
     .slice(0, -(keepLast ?? 1))
     .filter((_, index) => (agesMs[index + 1] as number) >= (keepWithinMs ?? 0))
     .map(({ id }) => id);
-  // A corrupt manifest's incarnation is unknown. Its restore point is deleted only if a point of the newest incarnation
-  // continues that point.
+  // A corrupt manifest's incarnation is unknown. So delete its restore point only if a point of the newest incarnation
+  // is known to continue its log.
   const isContinued = (id: number): boolean => currentPoints.some(({ continuedId }) => continuedId === id);
   return [...corruptIds.filter((id) => id < (expired.at(-1) ?? 0) && isContinued(id)), ...droppedIds, ...expired];
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Looks for proof that the log of a member continues a restore point. See docs/internals/recovery.md#backups. */
+/** Checks whether a member's log is a continuation of a restore point's log. See docs/internals/recovery.md#backups. */
 import type { RecordingDescriptor } from '@aeron/archive';
 import { assembleMessages } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
@@ -14,7 +14,7 @@ import { readPartFrames } from './recording-parts.ts';
 
 export type Continuity = 'continues' | 'differs' | 'unknown';
 
-/** Identifies the member's last term. For a Java member, that works only on the leader, from its log's session id. */
+/** Identifies the member's last term by its id and log session id. A Java member must be the leader for that. */
 export function lastTermOf(source: BackupSource, stream: RecordingDescriptor): TermIdentity | undefined {
   const { summary, response } = source;
   const leadershipTermId = response.lastLeadershipTermId;
@@ -30,8 +30,8 @@ function isLeader({ response }: BackupSource): boolean {
 }
 
 /**
- * Compares the logs by leadership term. A term has only one leader. So if a log has the restore point's term up to the
- * end of that point, the log has the point's entries.
+ * Compares the logs by leadership term. A term has only one leader. So if the member's log has the same term up to the
+ * end of the restore point, it has the same entries.
  */
 function compareSummary({ log, term }: RestorePoint, { summary }: BackupSource): Continuity {
   const memberTerm = summary?.terms.find(({ leadershipTermId }) => leadershipTermId === term?.leadershipTermId);
@@ -65,7 +65,8 @@ export class LogComparison {
   }
 
   /**
-   * Any evidence of a difference overrides all matches. @throws AeronError if a follower is behind the restore point.
+   * Compares the member's log with a restore point. Any difference outweighs all matches. @throws AeronError if the
+   * member is a follower that is behind the restore point.
    */
   *compare(point: RestorePoint): Task<Continuity> {
     const byTerms = this.#compareTerms(point);
@@ -84,8 +85,7 @@ export class LogComparison {
     const { log, term, termBaseLogPosition } = point;
     const source = this.#source;
     const termBase = source.response.lastTermBaseLogPosition;
-    // A later term starts after all committed entries, so a term that starts inside the restore point's log is a
-    // mismatch.
+    // A new term starts after all committed entries. If one starts inside the restore point's log, the logs differ.
     const hasTermInside = termBase !== (termBaseLogPosition ?? termBase) && termBase < log.stopPosition;
     if (hasTermInside || this.#endPosition < log.stopPosition) {
       if (isLeader(source)) {
@@ -174,7 +174,7 @@ export class LogComparison {
     );
   }
 
-  /** Whether the member delivers a matching entry from this range of its log. */
+  /** Replays this range of the member's log, and returns whether any entry matches. */
   *#findsEntry(startPosition: number, stopPosition: number, matches: OnMessage): Task<boolean> {
     const { config, platform } = this.#dependencies;
     let isFound = false;

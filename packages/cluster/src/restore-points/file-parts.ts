@@ -10,7 +10,7 @@ import type { BackupDirectory } from './backup-directory.ts';
 import type { BackupPart, PointFile } from './manifest.ts';
 import { PART_LENGTH, type PartStore } from './part-store.ts';
 
-/** Interval between progress saves. A killed run loses about this much work, plus the current file. */
+/** The interval for saving progress. A killed run loses about this much work, plus the file being copied. */
 const SAVE_INTERVAL_NS = 10e9;
 
 interface Dependencies {
@@ -21,7 +21,10 @@ interface Dependencies {
 
 const fileKey = ({ serviceId, name }: Pick<PointFile, 'serviceId' | 'name'>): string => `${serviceId}/${name}`;
 
-/** @throws AeronError SNAPSHOT_UNUSABLE if some range of a file is missing from all sources; BackupDiskError. */
+/**
+ * Copies the listed service files into the backup. @throws AeronError SNAPSHOT_UNUSABLE if no source has some range of
+ * a file; BackupDiskError.
+ */
 export function* copyFiles(
   dependencies: Dependencies,
   incarnation: string,
@@ -53,7 +56,7 @@ export function* copyFiles(
   }
 }
 
-/** Like `copyFiles`, for an older snapshot. Most of its files are already in `knownFiles`, whole or as a prefix. */
+/** Like `copyFiles`, for an older snapshot. `knownFiles` already has most of its files, or prefixes of them. */
 export function* copyOlderFiles(
   dependencies: Dependencies,
   knownFiles: readonly PointFile[],
@@ -156,7 +159,8 @@ class FileWriter {
    * Starts a file.
    *
    * @param oldParts the parts of an earlier copy of this file. The new copy is split into parts at the same positions,
-   * so that it yields the same parts. That repairs the older restore points that reference those parts.
+   *   so that it recreates the same parts. If one of them was corrupt, this also repairs the older restore points that
+   *   reference it.
    */
   begin(
     { serviceId, length }: Omit<PointFile, 'parts'>,

@@ -51,7 +51,7 @@ export interface PointStreamInfo {
   readonly originalChannel: string;
 }
 
-/** A recording in a restore point. Its parts hold whole messages, and may reach beyond its start and stop positions. */
+/** A recording in a restore point. Its parts hold complete messages, so they may exceed its position range. */
 export interface PointRecording {
   readonly stream: PointStreamInfo;
   readonly startPosition: number;
@@ -76,7 +76,7 @@ export interface PointFile extends ListedFile {
 
 /** The files that a run has copied. An interrupted run leaves this list for the next run. */
 export interface PointFiles {
-  /** The id of the cluster's incarnation. A suffix such as `.1` is added if it may have lost log entries. */
+  /** The cluster's incarnation id. It gets a suffix such as `.1` if the cluster may have lost log entries. */
   readonly incarnation: string;
   readonly files: readonly PointFile[];
 }
@@ -107,14 +107,11 @@ export interface RestorePoint extends PointFiles, SnapshotsAndLog {
   readonly timeMs: number;
   /** When the restore point was stored, by the clock of the backup's machine. */
   readonly takenAtMs?: number | undefined;
-  /** Set if the member detected that cluster time was ahead of the wall clocks, up to `endPosition`. */
+  /** Set if the member found cluster time to be ahead of the wall clocks, in the log up to `endPosition`. */
   readonly timeAhead?: { readonly aheadMs: number; readonly endPosition: number } | undefined;
   /** The id of the earlier restore point whose log this point is proven to continue. */
   readonly continuedId?: number | undefined;
-  /**
-   * Earlier restore points that this point is not proven to continue. Cleared when the operator accepts the
-   * incarnation.
-   */
+  /** Earlier restore points whose log this one may not continue. Cleared once the operator accepts the incarnation. */
   readonly unverifiedIds?: readonly number[] | undefined;
   /** The member's last leadership term, if the member can identify it. */
   readonly term?: TermIdentity | undefined;
@@ -129,7 +126,7 @@ export interface RestorePoint extends PointFiles, SnapshotsAndLog {
   readonly older?: SnapshotsAndLog | undefined;
   /** The log between an earlier restore point and this one. Only a restore of the earlier point uses it. */
   readonly bridge?: { readonly afterId: number; readonly parts: readonly BackupPart[] } | undefined;
-  /** The restore points that this one replaced in follow mode, as the log grew. Their ids remain valid. */
+  /** The restore points that this one replaced as `--follow` extended the log. Their ids can still be restored. */
   readonly replaced: readonly { readonly id: number; readonly logPosition: number }[];
 }
 

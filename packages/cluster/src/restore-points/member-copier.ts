@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Copies finished recordings from one member: its snapshots, and the log that is before its newest snapshots. */
+/**
+ * Copies a member's finished recordings into a backup: its snapshots, and the log that precedes its newest snapshots.
+ */
 import type { RecordingDescriptor } from '@aeron/archive';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import {
@@ -41,7 +43,7 @@ export interface CopyDependencies extends BackupPlan, QueryDependencies {
 
 /** Data that the backup already has, and need not copy again. */
 interface ExistingCopies {
-  /** These parts are proven to belong to the member's log. */
+  /** The log parts in the backup that are verified to belong to this member's log. */
   readonly logParts: readonly BackupPart[];
   readonly files: readonly PointFile[];
 }
@@ -80,8 +82,8 @@ export class MemberCopier {
   }
 
   /**
-   * Copies everything that the member could replay before the snapshots of `source`. A restore point does not need this
-   * data, so data that is corrupt or was purged in the meantime is reported and omitted.
+   * Copies the older snapshots and log that the member still has from before the snapshots of `source`. A restore point
+   * does not need this data, so data that is corrupt or was purged in the meantime is reported and omitted.
    *
    * @param mayFail whether to throw if the member does not respond, so that another attempt can try another member.
    */
@@ -118,12 +120,12 @@ export class MemberCopier {
     return this.#dependencies.backup.points.filter(({ incarnation }) => incarnation === this.#incarnation);
   }
 
-  /** The last restore point and its older range, whose parts the next point can reuse. */
+  /** The last restore point, preceded by its older snapshots and log, if any. The next point can reuse their parts. */
   get #lastCopies(): RestorePoint[] {
     return this.#currentPoints.slice(-1).flatMap(withOlder);
   }
 
-  /** Lists the positions at which the member could start a replay before the snapshots of `source`, oldest first. */
+  /** Lists the points before the snapshots of `source` from which the member's log can be replayed, oldest first. */
   *#olderStarts(source: BackupSource): Task<BackupSource[]> {
     const { endpoint, origin, response } = source;
     const { startPosition } = yield* requireRecording(this.#archive, response.logRecordingId);
@@ -142,7 +144,7 @@ export class MemberCopier {
     return hasWholeLog ? [{ ...source, response: { ...response, snapshots: [] } }, ...starts] : starts;
   }
 
-  /** @returns undefined if the state at the start of the log is not known. */
+  /** Copies the snapshots of `start` and the log after them. @returns undefined if the initial state is unknown. */
   *#copyFrom(start: BackupSource, stopPosition: number, copied: ExistingCopies): Task<SnapshotsAndLog | undefined> {
     const dependencies = this.#dependencies;
     const { backup, progress } = dependencies;
@@ -167,7 +169,7 @@ export class MemberCopier {
     }
   }
 
-  /** Copies a log range. Reuses the intact known parts at the end of the range, and fetches only the rest. */
+  /** Copies a log range. Intact parts of `known` are reused for the end of the range, and only the rest is fetched. */
   *#copyLog(start: BackupSource, stopPosition: number, known: readonly BackupPart[]): Task<PointRecording> {
     const { parts: store } = this.#dependencies.backup;
     const startPosition = snapshotPositionOf(start);
@@ -179,8 +181,7 @@ export class MemberCopier {
       part = byEnd.get(part.position);
     }
     const writer = new RecordingWriter(store, startPosition);
-    // Splits at the same positions as before, so that a re-copied part has the same hash and repairs earlier restore
-    // points.
+    // Split where the last backup did, so that a re-copied part has the same hash and repairs earlier restore points.
     for (const { endPosition } of this.#lastCopies.flatMap(({ log }) => log.parts)) {
       writer.splitPositions.add(endPosition);
     }

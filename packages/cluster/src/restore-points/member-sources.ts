@@ -15,14 +15,12 @@ import { ArchiveFileSource, directorySource } from '../recordings/file-sources.t
 
 /** Interval between keep-alive reads. A member postpones purging for 5 s after each read of its files. */
 const KEEP_ALIVE_INTERVAL_NS = 1e9;
-/** The MTU for a member on this machine. With it, one datagram carries a whole chunk of a file. */
+/** The MTU for a member on this machine. It is large enough for one datagram to carry a chunk of a file. */
 const LOOPBACK_MTU = '8k';
 
-/**
- * With this term length, the responses to both outstanding reads fit the stream, so the archive need not queue them.
- */
+/** This term length holds the responses to two concurrent reads, so that the archive need not queue them. */
 const RESPONSE_TERM_LENGTH = '4m';
-/** The same receiver window as on the default channel for the log. */
+/** The receiver window for file responses. It equals that of the default log channel. */
 const WINDOW_LENGTH = '512k';
 
 export class MemberSources {
@@ -45,7 +43,7 @@ export class MemberSources {
       if (isLoopbackEndpoint(archiveEndpoint) && !response.containsKey('mtu')) {
         response.put('mtu', LOOPBACK_MTU);
       }
-      // The window is set only for a new socket. A fixed port shares its socket with the session that is already open.
+      // Set the window only for an ephemeral port. A fixed port shares its socket with the open archive session.
       if (response.get('endpoint')?.endsWith(':0') && !response.containsKey('rcv-wnd')) {
         response.put('rcv-wnd', WINDOW_LENGTH);
         response.put('so-rcvbuf', WINDOW_LENGTH);
@@ -96,6 +94,6 @@ function diskIdOf(files: Files, directory: string): number | undefined {
   try {
     return readNewestCopy(files, directory)?.diskId;
   } catch {
-    return undefined; // the directory belongs to another user
+    return undefined; // unreadable, for example because the directory belongs to another user
   }
 }

@@ -23,12 +23,12 @@ import { DISK_STEP } from '../files/file-block-reader.ts';
 import { deleteIfPresent } from '../files/service-file-list.ts';
 import { type BackupPart, PART_NAME, RECORDINGS_DIRECTORY } from './manifest.ts';
 
-/** The usual limit for the length of a part. A whole part is held in memory while it is written or read. */
+/** The target length of a part. Each part is held entirely in memory while it is written or read. */
 export const PART_LENGTH = 4 * 1024 * 1024;
 /** The maximum number of parts that may be waiting for their sync while the next part is copied. */
 const MAX_PENDING_COUNT = 16;
 
-/** The backup's disk failed. Another attempt or another source would not help. */
+/** Thrown if the backup's disk fails. A retry or another source member would not help. */
 export class BackupDiskError extends AeronError {
   constructor(directory: string, cause: unknown) {
     const isFull = ['ENOSPC', 'EDQUOT'].includes((cause as { readonly code?: string }).code ?? '');
@@ -104,7 +104,7 @@ export class PartStore {
     return this.#pending.size < MAX_PENDING_COUNT;
   }
 
-  /** Waits for the parts that were added before the call. */
+  /** Waits until the parts that were added before the call are synced and renamed. */
   *flush(): Task<void> {
     for (const name of [...this.#pending.keys()]) {
       for (this.poll(); this.#pending.has(name); this.poll()) {
@@ -113,7 +113,9 @@ export class PartStore {
     }
   }
 
-  /** Syncs all part directories, so that their file names are durable. That includes parts that a killed run left. */
+  /**
+   * Syncs all part directories, so that the file names are durable. That includes the parts left by a killed backup.
+   */
   syncDirectories(): void {
     for (const directory of [...this.#directoriesOnDisk(), 'service-files']) {
       if (this.#files.kind(this.#pathOf(directory)) === 'directory') {
@@ -123,7 +125,7 @@ export class PartStore {
     this.#files.syncDirectory(this.#directory);
   }
 
-  /** @param target gets the bytes. @throws AeronError FILE_ACCESS if the part is missing or corrupt. */
+  /** Reads and verifies a part, into `target`. @throws AeronError FILE_ACCESS if the part is missing or corrupt. */
   read({ name, length }: BackupPart, target: Uint8Array = new Uint8Array(length)): Uint8Array {
     const path = this.#pathOf(name);
     let problem = 'its checksum does not match';
@@ -164,7 +166,7 @@ export class PartStore {
     return files.kind(path) === 'file' && files.length(path) === length && files.kind(`${path}.corrupt`) === 'none';
   }
 
-  /** Whether a part is intact. The part is read only once, unless its length changes or it is marked as corrupt. */
+  /** Whether a part is intact. The result is cached, unless the part's length changes or it is marked as corrupt. */
   isIntact(part: BackupPart): boolean {
     const { name } = part;
     const wasIntact = this.#intactByName.get(name);
@@ -207,7 +209,7 @@ export class PartStore {
         deleteIfPresent(this.#files, path);
       }
     } catch {
-      // Ignored, because no later run can add to a read-only backup, so none needs the marker.
+      // The backup is probably read-only. No later run can add to it then, so none needs the marker.
     }
   }
 

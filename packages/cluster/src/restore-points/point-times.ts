@@ -4,14 +4,14 @@ import { AeronError, joinMessages, type MessageText, withFields } from '@aeron/c
 import { MAX_SKEW_MS } from '../state/cluster-clock.ts';
 import { type RestorePoint, timeText } from './manifest.ts';
 
-/** An interval up to this length is never treated as a clock jump. */
+/** An interval between restore points up to this length is never treated as a clock jump. */
 const TRUSTED_INTERVAL_MS = 60_000;
 
 type PointTimes = Pick<RestorePoint, 'takenAtMs' | 'timeMs'>;
 
 /**
- * Returns each restore point's age relative to the last point: the smaller of its ages by cluster time and by backup
- * time.
+ * Returns the age of each restore point, relative to the last one. The age is computed both by cluster time and by the
+ * backup machine's clock, and the smaller value is used.
  */
 export function agesMsOf(points: readonly PointTimes[]): number[] {
   const byCluster = agesFromIntervals(points.map(({ timeMs }) => timeMs));
@@ -21,7 +21,8 @@ export function agesMsOf(points: readonly PointTimes[]): number[] {
 
 /**
  * Adds up the intervals between the restore points. The largest interval is capped at `TRUSTED_INTERVAL_MS`, because it
- * may be a clock jump. If the backup runs on the machine of a single member, both clocks make the same jump.
+ * may be a clock jump. Comparing two clocks would not detect that jump if the backup runs on the machine of a
+ * single-member cluster.
  */
 function agesFromIntervals(timesMs: readonly number[]): number[] {
   const agesMs: number[] = [];
@@ -38,7 +39,7 @@ function agesFromIntervals(timesMs: readonly number[]): number[] {
 }
 
 /**
- * Checks whether a restore to a time may omit entries only because cluster time was ahead.
+ * Checks whether a point-in-time restore may wrongly omit entries, because cluster time was ahead of real time.
  *
  * @param restored the restore point, ending with the last entry that is to be restored.
  * @param nextTimeMs the time of the first entry that is omitted.
@@ -72,8 +73,8 @@ export function checkClusterTime(
   const text = joinMessages(
     [
       withFields`entries written before --to=${timeText(toMs)} may have a later timestamp: point=${skewedPoint.id} aheadMs=${aheadMs}`,
-      `By cluster time, that moment is --to ${stopPosition}`,
-      `If you took the time from a correct clock, it is about --to ${timeText(toMs + aheadMs)}, or the end of a restore point`,
+      `If you meant that time in cluster time, use --to ${stopPosition}`,
+      `If you took the time from a correct clock, it corresponds to about --to ${timeText(toMs + aheadMs)}, or to the end of a restore point`,
     ],
     '. ',
   );
@@ -89,7 +90,9 @@ export function checkClusterTime(
   return withFields`warning: cluster time was found ahead of another clock, so ${text}`;
 }
 
-/** Whether cluster time is ahead of the backup's clock, and that clock has not gone back since they last agreed. */
+/**
+ * Whether cluster time is ahead of the backup machine's clock, which has not gone backwards since the two last agreed.
+ */
 function hasClusterTimeJumped(points: readonly RestorePoint[], point: RestorePoint): boolean {
   if (!isAheadOfBackup(point)) {
     return false;

@@ -25,7 +25,7 @@ type StoredSnapshot = Omit<PointSnapshot, keyof PointRecording> & { readonly rec
 export class SnapshotAndLogReader {
   /** The files that the snapshots list. */
   readonly fileLists: FileLists;
-  /** Oldest first. */
+  /** The leadership terms that were found so far, oldest first. */
   readonly terms: Omit<NewTerm, 'recordingId'>[] = [];
   /** The application version that services need to load the snapshots and apply the log. */
   appVersion = 1;
@@ -35,7 +35,7 @@ export class SnapshotAndLogReader {
   logPosition = 0;
   timeMs = 0;
   startTimeMs = 0;
-  /** The time of the entry before which `readEntries` stopped. */
+  /** The timestamp of the first entry that `readEntries` left unread because it is later than `untilMs`. */
   nextTimeMs = Number.POSITIVE_INFINITY;
   /** The entries with an earlier time than their predecessor. A Java leader writes them if its clock is behind. */
   readonly clockRegressions: ClockRegression[] = [];
@@ -72,7 +72,8 @@ export class SnapshotAndLogReader {
         this.#timeUnit = timeUnit;
         if (this.#msOf(timestamp) <= untilMs) {
           this.terms.push({ leadershipTermId, termBaseLogPosition, timestamp });
-          // During a rolling restart, the leader can be older than the member that wrote the snapshot.
+          // During a rolling restart, the leader may run an older patch version than the member that wrote the
+          // snapshot.
           const isOlderPatch = appVersion >> 8 === this.appVersion >> 8 && appVersion < this.appVersion;
           this.appVersion = isOlderPatch ? this.appVersion : appVersion;
         }
@@ -111,7 +112,7 @@ export class SnapshotAndLogReader {
 
   #readSnapshot(snapshot: StoredSnapshot, index: number): ListedFile[] {
     const { label, entries, body } = readStoredSnapshot(snapshot.recording, ownerAt(index));
-    // Skips the position check at position 0: such a snapshot comes from an earlier log and may have any position.
+    // A snapshot at position 0 was seeded from an earlier log, and its label may have any position, so skip that check.
     if (snapshot.serviceId !== index - 1 || (snapshot.logPosition > 0 && label.logPosition !== snapshot.logPosition)) {
       const details = withFields`serviceId=${snapshot.serviceId} logPosition=${label.logPosition} expected=${snapshot.logPosition}`;
       throw new AeronError('SNAPSHOT_UNUSABLE', withFields`a snapshot does not belong to its snapshot set: ${details}`);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Stores the log and the snapshots as parts. A part holds the frames of whole messages, and only the header of a
- * padding frame. The session id and stream id are set to 0: they differ in each replay, and equal frames must give
- * equal parts.
+ * Stores the log and the snapshots as parts. A part holds the frames of complete messages. Of a padding frame, it holds
+ * only the header. The session id and stream id are set to 0, because they differ in each replay, and the same data
+ * must give the same part.
  */
 import { assembleMessages, type StoredFrame, type StoredRecording } from '@aeron/archive/internal';
 import {
@@ -29,13 +29,13 @@ export class RecordingWriter {
   /** The finished parts. They end at `splitPosition`. */
   parts: BackupPart[] = [];
   splitPosition: number;
-  /** A part ends at each of these positions. */
+  /** The positions at which a part must end. */
   readonly splitPositions = new Set<number>();
   readonly #store: PartStore;
   #buffer = AtomicBuffer.allocate(64 * 1024);
   #length = 0;
   #position: number;
-  /** The end of the last whole message, in the buffer and in the stream. */
+  /** The end of the last complete message, as a buffer offset and as a stream position. */
   #wholeLength = 0;
   #wholePosition: number;
 
@@ -72,7 +72,7 @@ export class RecordingWriter {
     }
   }
 
-  /** Stores the buffered whole messages as a part. */
+  /** Stores the buffered complete messages as a part. */
   flushPart(): void {
     if (this.#wholeLength > 0) {
       const bytes = this.#buffer.subarray(0, this.#wholeLength);
@@ -84,7 +84,7 @@ export class RecordingWriter {
     }
   }
 
-  /** Finishes the current part, and returns the recording of all whole messages from `startPosition` on. */
+  /** Finishes the current part, and returns the recording of all complete messages from `startPosition` on. */
   recording(descriptor: PointStreamInfo, startPosition: number): PointRecording {
     const { initialTermId, termBufferLength, segmentFileLength, mtuLength } = descriptor;
     const { sessionId, streamId, strippedChannel, originalChannel } = descriptor;

@@ -47,9 +47,9 @@ export class ReplayCopy {
     }
     this.position += length;
     if (this.position >= this.#stopPosition) {
-      this.close(); // an active replay prevents the member from purging the recording
+      this.close(); // close it now, because an active replay prevents the member from purging the recording
     } else if (length === 0 && (image.isClosed || image.isEndOfStream)) {
-      throw new AeronError('CLUSTER', 'the member stopped sending: it is down or in an election');
+      throw new AeronError('CLUSTER', 'the member ended the replay early: it is down or in an election');
     }
     return length;
   }

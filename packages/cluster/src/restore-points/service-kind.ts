@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Recognises the data of a typed service, so that tools suggest only commands that the service supports. Nothing but
- * advice may depend on it, because another service is free to write the same bytes. See docs/reference/FORMATS.md.
+ * Recognises the data of a typed service, so that tools suggest only commands that the service supports. Use the result
+ * only for advice, because any other service could write the same bytes. See docs/reference/FORMATS.md.
  */
 import { FORMATS, skipPackedValues } from '@aeron/core/internal';
 
@@ -9,7 +9,7 @@ import { FORMATS, skipPackedValues } from '@aeron/core/internal';
 const FIRST_VERSION_MARKER = 0x97;
 const MAGIC_END_MAX = 32;
 
-/** @param message the first message of the body of a service's snapshot. */
+/** Whether a typed service wrote the snapshot. @param message the first message of the snapshot's body. */
 export function isTypedSnapshot(message: Uint8Array): boolean {
   return Buffer.from(message.subarray(0, MAGIC_END_MAX)).includes(FORMATS.typedSnapshot.magic);
 }

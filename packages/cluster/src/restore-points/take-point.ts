@@ -30,16 +30,13 @@ import { PointReader } from './read-point.ts';
 import { RecordingWriter } from './recording-parts.ts';
 import { ReplayCopy } from './replay-copy.ts';
 
-/**
- * The response timeout in follow mode, which queries the member about once a second. The timeout is longer than an
- * election.
- */
+/** The response timeout in follow mode, in which the member is queried about once a second. It outlasts an election. */
 const STALL_TIMEOUT_NS = 3e9;
-/** Maximum number of replaced restore point ids in a manifest. It covers more than an hour in follow mode. */
+/** A manifest lists at most this many restore points that it replaced. That covers over an hour in follow mode. */
 const MAX_REPLACED_COUNT = 2000;
 /**
- * Maximum failed attempts to copy the log between two restore points. That part of the log may be corrupt, and neither
- * point requires it.
+ * After this many failures, the log between two restore points is no longer copied. That part of the log may be
+ * corrupt, and neither point requires it.
  */
 const MAX_FAILED_BRIDGE_COUNT = 2;
 
@@ -49,18 +46,15 @@ export interface TakerDependencies extends CopyDependencies {
   readonly acceptedIncarnation: string | undefined;
 }
 
-/** The state that one attempt of a run passes to the next. */
+/** The state that a backup run keeps across its retries. */
 export interface RetryState {
   /** The id of the newest restore point of this run. It is the only point that the run may replace. */
   pointId: number | undefined;
-  /**
-   * The number of attempts since `pointId` that failed while copying the log between that restore point and the
-   * snapshot.
-   */
+  /** How many attempts have failed while copying the log between the restore point `pointId` and the next snapshot. */
   failedLogCopyCount: number;
   /**
-   * Whether an attempt failed since `pointId`. If so, a failure to copy the older log no longer fails the restore
-   * point.
+   * Whether an attempt has failed since the restore point `pointId`. If so, errors in copying the older log are
+   * tolerated.
    */
   hasFailed: boolean;
 }
@@ -135,8 +129,8 @@ export class RestorePointTaker {
   }
 
   /**
-   * Takes the next restore point, and returns the newest. @param refresh whether to check for new snapshots and lost
-   * parts.
+   * Takes the next restore point. @param refresh whether to check for new snapshots and corrupt parts. @returns the
+   * newest point.
    */
   *takeNext(refresh: boolean): Task<RestorePoint> {
     if (refresh) {
@@ -200,7 +194,8 @@ export class RestorePointTaker {
   }
 
   /**
-   * Returns the newest restore point if the member's log continues it, which is verified by comparing the last entry.
+   * Returns the newest restore point if the member's log continues it. To verify that, the point's last entry is
+   * compared.
    */
   *#continuedPoint(comparison: LogComparison): Task<RestorePoint | undefined> {
     const { backup } = this.#dependencies;
@@ -236,8 +231,7 @@ export class RestorePointTaker {
     this.#writer = new RecordingWriter(backup.parts, position);
     this.#writer.parts = [...(this.#previousPoint?.log.parts ?? [])];
     this.#writer.splitPositions.add(this.#snapshotPosition);
-    // Splits at the same positions as the newest restore point, so that re-copied parts repair corrupt ones in older
-    // points.
+    // Split where the newest restore point did, so that a re-copied part repairs a corrupt one in older points.
     for (const { endPosition } of backup.points.findLast(({ incarnation }) => incarnation === this.#incarnation)?.log
       .parts ?? []) {
       this.#writer.splitPositions.add(endPosition);
@@ -281,8 +275,8 @@ export class RestorePointTaker {
 
   *#withOlder(base: BaseSnapshots): Task<BaseSnapshots> {
     const previous = this.#previousPoint;
-    // Only the first restore point in follow mode copies the older log, because later points are contiguous with it.
-    // Otherwise, without purging, each manifest would list every part that the run has written.
+    // In follow mode, only the first restore point copies the older log, because later points are contiguous with it.
+    // Otherwise, on a member that never purges, each manifest would list every part that the run has written.
     if (previous !== undefined && previous.id === this.#retryState.pointId) {
       return { ...base, older: previous.log.startPosition === this.#snapshotPosition ? previous.older : undefined };
     }
@@ -296,7 +290,7 @@ export class RestorePointTaker {
   }
 
   #reachTarget(): Task<void> {
-    const timeoutMessage = 'no log data arrived, or the member has no majority to commit new entries:';
+    const timeoutMessage = 'no log data arrived from the member. It may have no majority to commit new entries:';
     return this.#log.reach(this.#targetPosition, this.#dependencies.config.progressTimeoutNs, timeoutMessage);
   }
 
@@ -307,8 +301,8 @@ export class RestorePointTaker {
     const log = this.#writer.recording(this.#stream, snapshots[0]?.logPosition ?? 0);
     yield* backup.parts.flush();
     yield* reader.readLog(log);
-    // No restore point is stored if an election happened in the meantime, because the members may have changed between
-    // the terms. A point must never list fewer voters than the cluster had when it committed the point's log.
+    // Store no restore point after an election, because the membership may have changed between the terms. A point must
+    // never list fewer voters than the cluster had when it committed the point's log.
     if ((reader.terms.at(-1)?.leadershipTermId ?? Number.POSITIVE_INFINITY) > response.lastLeadershipTermId) {
       throw new AeronError('CLUSTER', 'an election took place during the backup');
     }
@@ -337,7 +331,7 @@ export class RestorePointTaker {
       replaced: [],
     };
     if (checksAll && (yield* backup.parts.findCorrupt(partsOf(point))).length > 0) {
-      throw new AeronError('FILE_ACCESS', 'a part of the restore point must be copied again');
+      throw new AeronError('FILE_ACCESS', 'a data file of the restore point is corrupt, and must be copied again');
     }
     this.#previousPoint = this.#store(point, checksAll);
     Object.assign(this.#retryState, { pointId: this.#previousPoint.id, failedLogCopyCount: 0, hasFailed: false });
@@ -346,7 +340,8 @@ export class RestorePointTaker {
   }
 
   /**
-   * Stores the restore point, or replaces this run's previous one. @param force store it even if the log has not grown.
+   * Stores the restore point, which may replace this run's previous one. @param force store even if the log has not
+   * grown.
    */
   #store(point: RestorePoint, force: boolean): RestorePoint {
     const { backup } = this.#dependencies;

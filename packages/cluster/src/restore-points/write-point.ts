@@ -16,10 +16,10 @@ import { type RestorePoint, totalBytes } from './manifest.ts';
 import type { PartStore } from './part-store.ts';
 import { readPartFrames } from './recording-parts.ts';
 
-/** The recording id of the restored log. The snapshots get the following ids, in order. */
+/** The recording id of the restored log. The snapshots get the ids 1, 2 and so on, in order. */
 export const LOG_RECORDING_ID = 0;
 const BLOCK_LENGTH = 4096;
-/** The extra disk space for the catalog, the commit files and the member record. */
+/** The disk space that the catalog, the commit files and the member record need in addition to the restored data. */
 const SPARE_LENGTH = 128 * 1024;
 const MAX_PENDING_COUNT = 8;
 /** Bytes written between syncs of a large file, so that disk writes overlap with copying. */
@@ -53,7 +53,7 @@ export function checkFreeSpace(point: RestorePoint, { files, clusterDirectory, a
   }
 }
 
-/** The bytes that a restore writes. */
+/** Returns the number of bytes that a restore of this point writes. */
 export function restoredBytesOf(point: RestorePoint): number {
   return recordingsLength(point) + totalBytes(point.files);
 }

@@ -287,7 +287,7 @@ async function assemble(
     close: () => {
       void aeron.close();
       errors.close();
-      markFile.close(); // closed last, because another process may run the service from then on
+      markFile.close(); // close it last, because another process may run the service from then on
       logStop();
     },
   };
@@ -351,7 +351,7 @@ const TICK_INTERVAL_NS = 1_000_000;
 const ACTIVITY_INTERVAL_MS = 1000;
 /** The retry delay after background work fails, so that it does not fail in every duty cycle. */
 const FAILURE_PAUSE_NS = 1_000_000_000;
-/** The tolerated tick delay while the service is idle. Only heartbeats depend on the tick then. */
+/** How late a tick may be while the service is idle. In that state, only heartbeats depend on the tick. */
 const TICK_SLACK_NS = 250_000_000;
 
 class ServiceAgent implements Agent {
@@ -424,7 +424,7 @@ class ServiceAgent implements Agent {
         throw ioObserver.termination;
       }
       this.#lifecycle.workCount = 0;
-      // While the thread is idle, a tick is due only after the job's timer has fired.
+      // While the service is idle, run a tick only after the job's timer has fired.
       const isTickDue = nowNs >= this.#nextTickNs && (job.deadlineNs === Number.POSITIVE_INFINITY || !this.#isIdle);
       const tickCount = isTickDue || aeron.hasDriverEvents ? this.#tick(nowNs) : 0;
       const inputCount = tickCount + this.#dependencies.requests.poll() + link.flush();

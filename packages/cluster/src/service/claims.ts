@@ -4,9 +4,9 @@ import { AeronError, type AtomicBuffer, checkArgument, Expect, requireSyncResult
 import { BoundedBuffers, CLAIM_LENGTH } from '../protocol/bounded-buffers.ts';
 
 /**
- * Writes a message into `buffer`, from `offset` on. The buffer holds exactly the claimed bytes, which are zero at
- * first, and a write beyond them throws a RangeError. The buffer is valid only during the call. If the function throws,
- * nothing is sent.
+ * Writes a message into `buffer`, from `offset` on. The buffer is zero-filled and has exactly the claimed length. A
+ * write beyond its end throws a RangeError. The buffer is valid only during the call. If the function throws, nothing
+ * is sent.
  */
 export type ClaimWriter = (buffer: AtomicBuffer, offset: number) => void;
 

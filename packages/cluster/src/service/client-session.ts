@@ -31,7 +31,7 @@ import { gatewayIdOf, isKeyless, sessionOwner } from '../state/session-owner.ts'
 import type { Claims, ClaimWriter } from './claims.ts';
 import type { ServiceIoObserver } from './service-io-observer.ts';
 
-/** The properties of a session, as logged when it opened. */
+/** The properties of a session, from the log entry that opened it. */
 export interface ClientSessionInfo {
   readonly clusterSessionId: number;
   readonly responseStreamId: number;
@@ -52,7 +52,7 @@ export class ClientSession {
   readonly #egress: SessionEgress;
   #isKeyless: boolean | undefined;
 
-  /** @internal For the container. */
+  /** @internal Only the service container calls this constructor. */
   constructor(info: ClientSessionInfo, egress: SessionEgress) {
     this.id = info.clusterSessionId;
     this.responseStreamId = info.responseStreamId;
@@ -67,15 +67,16 @@ export class ClientSession {
     return owner && keyRoleOf(owner);
   }
 
-  /** Whether the client has no security key, although the cluster had such keys when the session opened. */
+  /** Whether the client has no security key, although the cluster used security keys when the session opened. */
   get isKeyless(): boolean {
     this.#isKeyless ??= isKeyless(this);
     return this.#isKeyless;
   }
 
   /**
-   * The maximum number of bytes that `send` accepts, including the session's header. Undefined unless this member has
-   * the stream to the client. The value differs between the members, so only the response to a query may depend on it.
+   * The maximum number of bytes that `send` accepts, including the session's header. It is undefined unless this member
+   * has an open publication to the client. The value differs between the members, so only the response to a query may
+   * depend on it.
    */
   get maxMessageLength(): number | undefined {
     return this.#egress.maxMessageLength;
@@ -91,7 +92,8 @@ export class ClientSession {
    * in the same way everywhere. No retry is needed: messages wait while the client is slow. If too many wait, the
    * client is considered too slow to catch up, and its session is closed.
    *
-   * Call it in any callback. What is sent outside the log, as in `doBackgroundWork`, is not resent by the next leader.
+   * Call it in any callback. A message that is sent outside the handling of a log entry, as in `doBackgroundWork`, is
+   * not resent by the next leader.
    *
    * @param message strings are sent as UTF-8. `offset` and `length` choose a range of bytes.
    */
@@ -122,14 +124,14 @@ export class ClientSession {
   }
 }
 
-/** How long a closing session waits for the client to read its last messages without any progress. */
+/** A closing session is aborted if the client reads none of its remaining messages for this long. */
 const CLOSE_TIMEOUT_NS = 10e9;
 
 /** The heap overhead of a queued message: its object, a view, the view's buffer, and an array slot. */
 export const WAITING_OVERHEAD_LENGTH = 352;
 /** The queue limit for all sessions of one caller, as a multiple of the limit for one session. */
 const SESSIONS_PER_CALLER = 4;
-/** The queue fill ratio above which a session is congested. The rest is headroom for one log entry's messages. */
+/** A session is congested once its queue is this full. The rest is headroom for the messages of one log entry. */
 const CONGESTED_FRACTION = 1 / 4;
 const SHORT_QUEUE_LENGTH = 4096;
 
@@ -147,7 +149,7 @@ export interface EgressDependencies {
   readonly waitingByOwner: Map<string, number>;
   readonly waitingTotal: { length: number };
   readonly onError: ErrorHandler;
-  /** The sessions to poll. */
+  /** The sessions that have queued messages or are connecting, and so must be polled. */
   readonly busy: Set<SessionEgress>;
   /** The sessions from an earlier leader whose publication the media driver is currently adding. */
   readonly adding: Set<SessionEgress>;
@@ -159,7 +161,7 @@ interface WaitingMessage {
   readonly bytes: Uint8Array;
   readonly leadershipTermId: number;
   readonly timestamp: number | bigint;
-  /** The log position of the last failure before this message, which `ResponseHold` must release first. */
+  /** The log position of the last failed callback before this message. `ResponseHold` must release it first. */
   readonly failedPosition: number;
 }
 
@@ -180,7 +182,7 @@ export class SessionEgress {
   #waitingLength = 0;
   /** Batches small responses to consecutive entries of this session. Used only while the queue is empty. */
   #batch: SessionBatch | undefined;
-  /** Set while the session is closing, and `count` queued messages must still be sent first. */
+  /** Set while the session is closing. `count` is the number of queued messages that must be sent first. */
   #pendingClose: { count: number; deadlineNs: number | undefined } | undefined;
 
   constructor(dependencies: EgressDependencies, info: ClientSessionInfo, gateway?: SessionEgress) {
@@ -198,7 +200,7 @@ export class SessionEgress {
     return this.#waitingLength > CONGESTED_FRACTION * this.#dependencies.maxWaitingLength;
   }
 
-  /** Whether the session shares its stream with others, and has only a few bytes waiting. */
+  /** Whether the session shares a gateway's stream with other sessions, and has only a few bytes queued. */
   get hasSendPriority(): boolean {
     return this.#waitingLength <= SHORT_QUEUE_LENGTH && (this.#gateway ?? this.#relayedSessions) !== undefined;
   }
@@ -223,7 +225,7 @@ export class SessionEgress {
     this.#dependencies.busy.add(this);
   }
 
-  /** Attaches to the gateway's stream, unless the gateway's session has closed. This session then closes soon too. */
+  /** Attaches to the gateway's stream. If the gateway's session has closed, this session will close soon too. */
   #joinGateway(): void {
     const gateway = this.#gateway;
     if (gateway === undefined || !gateway.#isLeader) {
@@ -327,8 +329,8 @@ export class SessionEgress {
     this.#queuedMessages.push(message);
     busy.add(this);
     const ownersLength = this.#adjustQueuedBytes(WAITING_OVERHEAD_LENGTH + message.bytes.length);
-    // If the flow control window is open, the first queued message waits only for the driver to reserve memory. So that
-    // message does not count as unread by the client.
+    // If the flow control window is open, the first queued message is only waiting for the driver to reserve memory.
+    // That is not the client's fault, so don't count it as unread.
     const isWindowOpen = (this.#publication?.availableWindow ?? 0) > 0;
     const unreadLength = this.#waitingLength - (isWindowOpen ? (this.#queuedMessages[0]?.bytes.length ?? 0) : 0);
     if (unreadLength > maxWaitingLength || ownersLength > SESSIONS_PER_CALLER * maxWaitingLength) {

@@ -10,8 +10,8 @@ import { ClientSession, type ClientSessionInfo, type EgressDependencies, Session
 import type { ModuleLink } from './module-link.ts';
 
 /**
- * Responses are batched only after this many consecutive entries of one session, so that batching delays them only
- * under load.
+ * Responses are batched only after this many consecutive log entries from one session, so that batching adds latency
+ * only under load.
  */
 const UNBATCHED_COUNT = 4;
 
@@ -29,7 +29,7 @@ export class ClientSessions {
   #isSorted = true;
   /** The sessions that have queued messages or are connecting. */
   readonly #busySessions = new Set<SessionEgress>();
-  /** The session of the current run of consecutive entries. `#batchCount` counts those entries. */
+  /** The session that sent the latest consecutive log entries. `#batchCount` counts those entries. */
   #batchSession: Entry | undefined;
   #batchCount = 0;
   #batch: SessionBatch | undefined;
@@ -108,7 +108,7 @@ export class ClientSessions {
     return this.#entries.values();
   }
 
-  /** @throws AeronError if there is a session with this id. */
+  /** Adds a session. @throws AeronError if a session with this id already exists. */
   add(info: ClientSessionInfo): ClientSession {
     const { clusterSessionId } = info;
     if (this.#entries.has(clusterSessionId)) {

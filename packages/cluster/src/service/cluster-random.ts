@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 const TWO_POW_32 = 2 ** 32;
-/** After this many rounds, each bit of the state depends on all bits of the position. */
+/** After this many rounds, each bit of the generator's state depends on all bits of the seed (the log position). */
 const SEED_ROUNDS = 15;
 
 /**

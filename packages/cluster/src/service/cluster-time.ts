@@ -4,7 +4,7 @@ import type { Cluster } from './cluster.ts';
 
 const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: 1_000_000 } as const;
 
-/** The entry of the log that is being applied. */
+/** The time and the position of the log entry that is being applied. */
 export interface EntryTime {
   readonly nowMs: number;
   readonly logPosition: number;

@@ -59,7 +59,7 @@ export class Cluster {
   readonly #meter: CostMeter;
   readonly #random = new ClusterRandom();
 
-  /** @internal For the container. */
+  /** @internal Only the service container calls this constructor. */
   constructor(
     aeron: Aeron,
     context: ServiceContext,
@@ -103,8 +103,8 @@ export class Cluster {
   }
 
   /**
-   * @internal The members, as the consensus module's hello message lists them. Undefined until the service has joined a
-   * log; null if the module sends no hello.
+   * @internal The members, as listed in the consensus module's `ModuleHello` message. Undefined until the service has
+   *   joined a log. Null if the module does not send that message.
    */
   get announcedMembers(): AnnouncedMembers | null | undefined {
     return this.#state.members ?? (this.#state.memberId === -1 ? undefined : null);
@@ -260,12 +260,12 @@ export class Cluster {
   }
 
   /**
-   * Continues the current entry after its callback has returned. Use it for work that grows with the state. Each duty
-   * cycle runs one step, so the member stays responsive. The steps may do everything that the callback may do. Later
-   * entries and queries wait until the steps have finished.
+   * Continues to process the current log entry after its callback has returned. Use it for work whose duration grows
+   * with the size of the state. Each duty cycle runs one step, so the member stays responsive. The steps may do
+   * everything that the callback may do. Later entries and queries wait until the steps have finished.
    *
    * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside the callbacks for entries, and if the entry has steps already;
-   * INVALID_ARGUMENT for an async generator. A step that yields a promise fails.
+   *   INVALID_ARGUMENT for an async generator. A step that yields a promise fails.
    */
   continueEntry(steps: Iterator<unknown>): void {
     this.#callbacks.continueEntry(steps);
@@ -293,15 +293,14 @@ export class Cluster {
   }
 
   /**
-   * Reports that the current message was invalid, or that its caller was not allowed to send it. The leader then asks
-   * `onValidate` about the next messages of that caller, before they enter the log. The replicated state is not
-   * affected.
+   * Reports that the current message was invalid, or that its caller was not allowed to send it. The leader then passes
+   * that caller's next messages to `onValidate` before they enter the log. The replicated state is not affected.
    */
   markRejected(): void {
     this.#meter.onRejected();
   }
 
-  /** @internal Records a handler's duration, for a service with `hasTypedCalls`. Pass only declared names. */
+  /** @internal Records a handler's duration, if `hasTypedCalls` is set. Pass only names of declared handlers. */
   recordCall(name: string, durationNs: number): void {
     this.#meter.onCall(name, durationNs);
   }
@@ -341,7 +340,7 @@ export class Cluster {
   }
 }
 
-/** Converts a deadline above 2^53, as in nanoseconds, to a bigint. Values beyond int64 are clamped to `NEVER`. */
+/** Converts a deadline above 2^53 (typical in nanoseconds) to a bigint. Values beyond int64 become `NEVER`. */
 function exactDeadline(deadline: number | bigint): number | bigint {
   if (typeof deadline !== 'number' && typeof deadline !== 'bigint') {
     return deadline;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The interface that an application implements to be replicated. */
+/** The interface that an application implements so that the cluster can replicate its state. */
 
 import type { Header, Message, MessageBytes, MessageParts } from '@aeron/client';
 import type { AtomicBuffer } from '@aeron/core';
@@ -37,8 +37,8 @@ export type SnapshotContents =
   | MessageBytes;
 
 /**
- * A snapshot whose messages are produced while the service continues with the log. Clients wait only for
- * `onTakeSnapshot`.
+ * A snapshot whose messages are produced while the service continues with the log. Clients are delayed only while
+ * `onTakeSnapshot` itself runs.
  */
 export interface BackgroundSnapshot {
   /**
@@ -47,14 +47,14 @@ export interface BackgroundSnapshot {
    */
   readonly inBackground: SnapshotContents;
   /**
-   * An upper bound for the length of each message, in bytes. It lets the container map a stream with small terms.
-   * Without it, the stream has the driver's default term length, and mapping such a stream starts a garbage collection
-   * in each thread of the member.
+   * An upper bound for the length of each message, in bytes. It lets the container use a small term length for the
+   * snapshot stream. Without it, the stream has the driver's default term length, and mapping that much memory triggers
+   * a garbage collection in each thread of the member.
    */
   readonly maxMessageLength?: Size;
 }
 
-/** The query of a client that reads at a standby. */
+/** A query that a client sent to a standby. */
 export interface StandbyQuery {
   /** The bytes of the query. They are unchecked: a client can send any bytes. */
   readonly data: Uint8Array;
@@ -95,10 +95,10 @@ export interface ClusteredService {
    * log entries. You can roll back by redeploying that version unchanged. The default is this release's own
    * `aeron.cluster.app.version`, so older code refuses to start once all members have run this release.
    *
-   * Use a function if a feature flag in the state turns a new format or rule on. The function is called after each log
-   * entry and for each snapshot, so it must be cheap, and must not change the state. When an entry raises the result,
-   * older code also stops when it replays the log. A version that is invalid, or newer than this release, fails the
-   * start or the snapshot.
+   * Use a function if a feature flag in the replicated state enables a new format or new behaviour. The function is
+   * called after each log entry and for each snapshot, so it must be cheap, and must not change the state. When an
+   * entry raises the result, older code also stops when it replays the log. A version that is invalid, or newer than
+   * this release, fails the start or the snapshot.
    */
   readonly minReaderVersion?: string | (() => string) | undefined;
   /**
@@ -134,8 +134,8 @@ export interface ClusteredService {
    * includes every message that was acknowledged before the query was sent, and all earlier messages of this session.
    *
    * In three cases a query goes through the log to `onSessionMessage` instead: the cluster has a Java consensus module,
-   * a service has no `onQuery`, or the query is too long for the control channel. So both callbacks must be able to
-   * respond to a query.
+   * any service of the member has no `onQuery`, or the query is too long for the control channel. So both callbacks
+   * must be able to respond to a query.
    *
    * @param buffer as for `onSessionMessage`. A client can send any bytes as a query.
    */
@@ -143,15 +143,15 @@ export interface ClusteredService {
   /**
    * Decides whether a message may enter the log. Like `onQuery`, it runs only on the leader, and may only read the
    * state and respond. It is called only for callers whose messages the service recently marked with
-   * `cluster.markRejected`. It also requires that the member has a single service, and that the cluster has no Java
-   * member. So `onSessionMessage` must still check each message.
+   * `cluster.markRejected`. It is never called if the member has several services, or if the cluster has a Java member.
+   * So `onSessionMessage` must still check each message.
    *
    * With `hasTypedCalls` it is also called for every message while the disks are full, which means that no majority of
    * the members has its storage reserve free. If the callback admits a list of calls in that state, the callback is
    * called again for each call of the list.
    *
    * @param isDiskFull whether the disks are full in that sense. If so, admit only messages that free space, or that
-   * need almost none.
+   *   need almost none.
    * @returns false to drop the message.
    */
   onValidate?(
@@ -198,8 +198,8 @@ export interface ClusteredService {
   /** Called when the node terminates. */
   onTerminate?(cluster: Cluster): void;
   /**
-   * Called in each duty cycle, for work that does not change the replicated state. A service can add and delete this
-   * callback at any time.
+   * Called in each duty cycle, for work that does not change the replicated state. A service can set or delete this
+   * property at any time.
    *
    * @returns the work count; 0 lets the node idle.
    */

@@ -32,7 +32,7 @@ import type { ServiceObserver } from './service-observer.ts';
 
 /** The options whose values are objects or functions. */
 export interface ContainerDependencies extends ServerDependencies {
-  /** The service. Needed unless the setting `serviceModule` names one. */
+  /** The service to run. Required unless the setting `serviceModule` is set. */
   readonly service?: ClusteredService;
   /**
    * How the service uses the calling thread. With `cooperative` (default) it shares the thread's event loop. With
@@ -72,7 +72,7 @@ export interface ContainerPlan {
   readonly signal: AbortSignal | undefined;
 }
 
-/** @throws ConfigurationError, which names all invalid settings. */
+/** Resolves the options, and loads the service. @throws ConfigurationError, which names all invalid settings. */
 export async function planContainer(options: ContainerOptions): Promise<ContainerPlan> {
   const { settings } = splitOptions(options, containerSettings, DEPENDENCIES);
   const {

@@ -117,7 +117,7 @@ const work = settingsTable(
     isRespondingService: boolean({
       property: 'aeron.cluster.service.responder',
       default: true,
-      doc: 'Whether the service sends to clients. If false, no egress publications are created.',
+      doc: 'Whether the service sends messages to clients. If false, no egress publications are created.',
     }),
     egressQueueBytes: size({
       property: 'aeron.cluster.service.egress.queue.bytes',
@@ -139,7 +139,7 @@ const work = settingsTable(
       property: 'aeron.cluster.log.fragment.limit',
       default: 1000,
       min: 1,
-      doc: "Maximum number of log fragments per duty cycle. A fragmented entry counts as two. Java Aeron's default is 50.",
+      doc: "Maximum number of log fragments per duty cycle. A fragmented entry counts as two fragments. Java Aeron's default is 50.",
     }),
     idleStrategy: idleStrategySetting('aeron.cluster.idle.strategy', 'wake', 'the service'),
     idleStrategyInitArgs: idleStrategyArgsSetting('aeron.cluster.idle.strategy'),
@@ -160,7 +160,7 @@ const work = settingsTable(
 /** The settings of a service container, one row each. */
 export const containerSettings = joinSettings(identity, channels, work);
 
-/** The settings as given, with defaults. */
+/** The settings as the user gave them, with defaults applied, but without derived values. */
 export type ContainerSettings = SettingsConfig<typeof containerSettings>;
 
 /**
@@ -174,13 +174,13 @@ export interface DerivedContainerSettings {
   /** Decides which other versions of the application are accepted. If it is undefined, major versions must be equal. */
   readonly appVersionValidator?: AppVersionValidator | undefined;
   readonly serviceName: string;
-  /** An absolute path, like the other directory names. */
+  /** The media driver's directory. This and the other directory names are absolute paths. */
   readonly aeronDirectoryName: string;
   readonly clusterDirectoryName: string;
   readonly markFileDirectoryName: string;
 }
 
-/** Every setting, resolved and checked. */
+/** All settings of the service container, resolved and validated. */
 export type ContainerConfig = Omit<ContainerSettings, keyof DerivedContainerSettings> & DerivedContainerSettings;
 
 /** @throws ConfigurationError that lists all problems. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Measures how much of the service's time each session uses, and reports that to the consensus module. The module's
- * admission waits for these reports. See docs/internals/consensus.md#admission.
+ * Measures how much processing time the service spends on each session, and reports that to the consensus module. The
+ * module's admission control waits for these reports. See docs/internals/consensus.md#admission.
  */
 import { CallCostFlyweight } from '@aeron/codecs/internal-cluster';
 import { hashCallName, NS_PER_MS } from '@aeron/core/internal';
@@ -15,7 +15,7 @@ const REPORT_MESSAGE_COUNT = 8;
 const REPORT_WORK_NS = 5 * NS_PER_MS;
 const REPORT_LENGTH = 64 * 1024;
 const REPORT_DELAY_NS = 250 * NS_PER_MS;
-/** While the module waits for a report, this much work triggers the report immediately, before the duty cycle ends. */
+/** If the consensus module is waiting for a report, send it after this much work, even in mid duty cycle. */
 const AWAITED_WORK_NS = NS_PER_MS;
 /** The maximum number of sessions in one report. This many fit into one message, even with the minimum term length. */
 const MAX_SESSION_COUNT = 256;
@@ -26,7 +26,7 @@ const MAX_SESSION_COUNT = 256;
  */
 const ESTIMATE_WORK_NS = 20 * NS_PER_MS;
 const ESTIMATE_CALL_COUNT = 256;
-/** Minimum number of calls after which a far lower average replaces a handler's cost estimate early. */
+/** A handler's cost estimate is replaced early if at least this many calls were this many times cheaper. */
 const CHEAP_CALL_COUNT = 4;
 /** Estimates below this are reported as 0. The session's average cost is accurate enough for such calls. */
 const MIN_COST_NS = 100_000;
@@ -48,7 +48,7 @@ export class CostMeter {
   startNs = 0;
   /** The duration of the longest unit of work since this field was reset. It can explain a pause of the thread. */
   longestNs = 0;
-  /** Whether the module waits for the next report. */
+  /** Whether the consensus module is waiting for the next report. */
   isAwaited = false;
   readonly #link: ModuleLink;
   readonly #state: ServiceLogState;
@@ -62,7 +62,6 @@ export class CostMeter {
   #current: SessionCost | undefined;
   #currentLength = 0;
   #reportAtNs = Number.POSITIVE_INFINITY;
-  /** The id of the last query that was handled. */
   #queryId = 0;
   #messageCount = 0;
   #workNs = 0;
@@ -74,7 +73,7 @@ export class CostMeter {
     this.#serviceId = serviceId;
   }
 
-  /** Starts to measure a message of the log. Only the leader does admission, so only the leader's services measure. */
+  /** Starts measuring a message from the log. Only the leader does admission control, so only it measures. */
   onMessage(session: ClientSession | undefined, length: number): void {
     if (session !== undefined && this.#state.role === 'LEADER') {
       this.#begin(session, length);

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Hashes the inputs and outputs of a service. The hashes restart at each snapshot, so a member that starts from a
- * snapshot gets the same hashes as the other members. All members make digests at the same log positions without
- * talking to each other: after the last entry of each period of cluster time, at each snapshot and failure, and where
- * the log pauses.
+ * snapshot gets the same hashes as the other members. All members produce digests at the same log positions without
+ * coordination: after the last entry of each `PERIOD_MS` of cluster time, at each snapshot and failed callback, and
+ * whenever the log is idle.
  */
 
 import { updateCrc32 } from '@aeron/archive/internal';
@@ -17,8 +17,8 @@ import type { OutputKind } from './service-observer.ts';
 
 const PERIOD_MS = 500;
 /**
- * A digest period (see the top of this file) also ends after this many bytes of log, because cluster time can stall
- * after the leader's clock was set back.
+ * A digest is also produced after this many bytes of log, because cluster time can stall after the leader's clock was
+ * set back.
  */
 const PERIOD_LENGTH = 16 * 1024 ** 2;
 const PAUSE_NS = 200_000_000;
@@ -84,7 +84,7 @@ export class DigestBuilder {
   }
 
   onOutput(kind: OutputKind, id: number | bigint, bytes: PayloadSource, offset: number, length: number): void {
-    // The first letter is enough to distinguish the kinds that share a hash.
+    // The first letter of `kind` is enough to distinguish the output kinds that go into the same hash.
     const hash = updateDigest(
       digestLong(digestWord(this.#logPosition | 0, kind.charCodeAt(0)), id),
       bytes,
@@ -130,7 +130,7 @@ export class DigestBuilder {
     }
   }
 
-  /** Posts a digest when the log has paused for `PAUSE_NS`. */
+  /** Posts a digest once no new log entry has arrived for `PAUSE_NS`. */
   poll(nowNs: number): void {
     if (this.#polledPosition !== this.#logPosition) {
       this.#polledPosition = this.#logPosition;
@@ -187,8 +187,8 @@ export class DigestBuilder {
 }
 
 /**
- * Continues a hash with more bytes. For a given input, a CRC maps different start values to different results. So once
- * two hashes differ, equal input never makes them equal again.
+ * Updates a hash with more bytes. For the same bytes, a CRC maps different start values to different results. So once
+ * two members' hashes differ, identical input never makes them equal again.
  */
 export function updateDigest(hash: number, source: PayloadSource, offset: number, length: number): number {
   if (length > MAX_DIGEST_BYTES) {

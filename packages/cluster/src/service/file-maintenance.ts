@@ -43,16 +43,16 @@ const RETRY_INTERVAL_NS = 250e6;
 /** These two constants limit the work of one duty cycle, so that log entries are not delayed. */
 const FLUSHES_PER_STEP = 8;
 const FILES_PER_STEP = 200;
-/** Maximum concurrent syncs. Node's thread pool has four threads, and the archive needs some for the log. */
+/** Maximum concurrent syncs. The libuv thread pool has four threads, and the archive needs some for the log. */
 const MAX_SYNC_COUNT = 2;
-/** Unsynced bytes, per file and in total, that trigger an early sync. One long sync would delay the log's syncs. */
+/** Unsynced bytes, per file and in total, that trigger a background sync. One long sync would delay log syncs. */
 const UNSYNCED_FILE_LENGTH = 4 * 1024 * 1024;
 const UNSYNCED_TOTAL_LENGTH = 64 * 1024 * 1024;
 /** The time between two steps of the scrub. A step reads 512 KiB, so the scrub reads 1 MiB per second. */
 const SCRUB_STEP_NS = 500e6;
 const SCRUB_PAUSE_NS = 60e9;
 const REPORT_INTERVAL_NS = 1e9;
-/** Limits verification to 8 MiB/s on average when peers report corruption, because reports may be false. */
+/** Limits the verification of files that peers report as corrupt to 8 MiB/s, because reports may be false. */
 const REPORT_NS_PER_BYTE = 1e9 / (8 * 1024 * 1024);
 
 interface FileMaintenanceDependencies {
@@ -127,7 +127,7 @@ export class FileMaintenance {
     for (const each of incomplete) {
       this.fileRepair.onLoaded(each);
     }
-    // The remaining files count as deleted. They belong to older snapshots, or the replay creates them again.
+    // Treat files that the snapshot does not list as deleted. They are older, or the replay recreates them.
     for (const name of names.dat) {
       store.deleted.set(name, { logPosition: Math.max(0, state.logPosition) });
       store.isUsed = true;
@@ -157,8 +157,8 @@ export class FileMaintenance {
   }
 
   /**
-   * Syncs everything that `list` listed, and completes when that data is durable. The service may apply more log
-   * entries in the meantime.
+   * Syncs all data that the last `list` call included, and completes when that data is durable. The service may apply
+   * more log entries in the meantime.
    * @throws Error if the disk fails.
    */
   *makeDurable(): Task<void> {
@@ -183,7 +183,7 @@ export class FileMaintenance {
     }
   }
 
-  /** Call it in each duty cycle while the store is used. @returns the work count. @throws a `restartRequest`. */
+  /** Call it in each duty cycle while the service has files. @returns the work count. @throws a `restartRequest`. */
   poll(nowNs: number): number {
     if (!this.isBusy && nowNs < this.#checkAtNs && nowNs < this.fileRepair.dueNs && this.store.failure === undefined) {
       return 0;
@@ -248,7 +248,7 @@ export class FileMaintenance {
     return true;
   }
 
-  /** Removes one deleted file that the module has released. Only one per call, because unlinking can be slow. */
+  /** Removes one deleted file that the consensus module has released. Only one, because unlinking can be slow. */
   #removeReleased(): number {
     const { link, platform, serviceId } = this.#dependencies;
     const { deleted, directory } = this.store;
@@ -280,7 +280,7 @@ export class FileMaintenance {
     }
   }
 
-  /** Runs one sync at a time, for the file with the most unsynced bytes. */
+  /** Starts a background sync of the file with the most unsynced bytes, if a limit is reached and none is running. */
   #syncEarly(): void {
     if (this.#syncs.size > 0 || this.#isSyncingForSnapshot || this.store.failure !== undefined) {
       return;
@@ -317,7 +317,7 @@ export class FileMaintenance {
       const { file, length, sync } = running;
       if (sync.state === 'failed' && !file.isDiscarded) {
         // Restarts the service, because a retried sync could succeed without storing these bytes. The next start
-        // truncates these bytes, and the replay of the log rewrites them.
+        // truncates the file, and the replay of the log rewrites the lost bytes.
         this.fileRepair.onLostWrites(file.name, `disk sync failed: ${sync.error?.message}`);
       }
       if (sync.state !== 'pending') {

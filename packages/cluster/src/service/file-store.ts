@@ -7,7 +7,7 @@ import { addRange, type ByteRange } from '../files/byte-ranges.ts';
 import { FILE_BLOCK_HEADER_BYTES, hashOfName, writeHeader } from '../files/file-blocks.ts';
 import { deleteIfPresent, filePath, type ListedFile } from '../files/service-file-list.ts';
 
-/** The buffer of a file is written when it would exceed this length, which is enough to justify a system call. */
+/** A file's buffer is written to disk before it exceeds this length, which is enough to justify a system call. */
 const WRITE_LENGTH = 64 * 1024;
 const MIN_BUFFER_BYTES = 1024;
 /** The limit for all buffers together. They grow beyond it only while writes to the disk fail. */
@@ -21,7 +21,7 @@ export class StoredFile implements ListedFile {
   readonly name: string;
   readonly nameHash: number;
   checksum = 0;
-  /** The ranges that the service abandoned as lost. The array is replaced, never changed in place. */
+  /** The corrupt ranges that the service has given up on. The array is replaced, never changed in place. */
   abandoned: readonly ByteRange[] = [];
   /** The length and the checksum of the blocks that have been written to the operating system. */
   writtenLength = 0;
@@ -48,7 +48,7 @@ export class StoredFile implements ListedFile {
   }
 }
 
-/** The disk no longer has what was written to it. Retrying does not help. */
+/** Means that the disk lost data that was already written. Retrying the write does not help. */
 export class LostWritesError extends AeronError {
   constructor(problem: string) {
     super('FILE_ACCESS', problem);
@@ -57,13 +57,13 @@ export class LostWritesError extends AeronError {
 
 export class FileStore {
   readonly directory: string;
-  /** The replicated files, in the order of their creation. */
+  /** The files that exist in the replicated state (not deleted), in the order of their creation. */
   readonly live = new Map<string, StoredFile>();
   /** The files that have a buffer, in the order in which their buffers were allocated. */
   readonly buffered = new Set<StoredFile>();
   /** The files with written bytes for which no sync has been started yet, oldest first. */
   readonly unsynced = new Set<StoredFile>();
-  /** Deleted files that may still be on disk. Snapshots at or after `logPosition` do not list the file. */
+  /** Deleted files that may still be on disk. Only snapshots from before a file's `logPosition` list that file. */
   readonly deleted = new Map<string, { readonly logPosition: number; readonly file?: StoredFile }>();
   /** The files in which a write detected data loss. `OnlineFileRepair` drains this set. */
   readonly unverifiedFiles = new Set<StoredFile>();
@@ -85,7 +85,7 @@ export class FileStore {
     this.directory = directory;
   }
 
-  /** Whether the service must wait for the disk before its next entry. */
+  /** Whether the buffers are full, so the service must wait for the disk before it applies the next log entry. */
   get isFull(): boolean {
     return this.#buffersLength > MAX_TOTAL_BUFFER_BYTES;
   }
@@ -128,8 +128,8 @@ export class FileStore {
     const file = this.live.get(name);
     if (file !== undefined) {
       this.live.delete(name);
-      // The file's buffer is still written to the disk, because a snapshot in progress, here or on a standby, may list
-      // the file.
+      // The file's buffer is still written to disk, because a snapshot in progress on this member or on a standby may
+      // list the file.
       this.deleted.set(name, { logPosition, file });
     }
   }
@@ -193,8 +193,8 @@ export class FileStore {
   }
 
   /**
-   * Opens a file for writing. If the file was truncated or removed from outside, it is marked for verification, and
-   * writing continues at the expected position, after a hole.
+   * Opens a file for writing. If the file was truncated or removed by another process, it is marked for verification,
+   * and writing continues at the expected position, after a hole.
    *
    * @returns a descriptor that is valid until the next call of the store.
    * @throws Error if the disk fails.
@@ -318,7 +318,7 @@ export class FileStore {
       open?.close();
     } catch (error) {
       // On some network file systems `close` reports that writing failed.
-      this.failure = { file, error: new LostWritesError(`it cannot be closed: ${toError(error).message}`) };
+      this.failure = { file, error: new LostWritesError(`the file cannot be closed: ${toError(error).message}`) };
     }
   }
 }

@@ -17,7 +17,10 @@ const RELATIVE_OPTION = /"(paths|baseUrl|extends|references)"/;
 /** The loader of this thread, and the tsconfig with which it compiles all files. */
 let loader: { readonly tsconfig: FoundFile; readonly registered: Promise<void> } | undefined;
 
-/** @throws ConfigurationError if this thread has loaded a service with another tsconfig; AeronError FILE_ACCESS. */
+/**
+ * Imports a service module. @throws ConfigurationError if this thread already uses another tsconfig; AeronError
+ * FILE_ACCESS.
+ */
 export async function importService(specifier: string): Promise<Readonly<Record<string, unknown>>> {
   if (TYPESCRIPT_FILE.test(specifier) && !isBunOrDeno()) {
     const tsconfig = findOwnedFileInParents(specifier, 'tsconfig.json') ?? emptyTsconfig();
@@ -33,17 +36,17 @@ export async function importService(specifier: string): Promise<Readonly<Record<
 }
 
 /**
- * Registers the loader with a fixed tsconfig. If the loader searched for a tsconfig itself, it could find that of
- * another user, whose `paths` can replace any import.
+ * Registers the loader with a fixed tsconfig. If the loader searched for a tsconfig itself, it could find one that
+ * another OS user owns, whose `paths` option could redirect any import.
  */
 async function registerLoader(tsconfig: string): Promise<void> {
   const { setTsconfigPath } = await importByName<{ setTsconfigPath(path: string): void }>(LOADER);
   setTsconfigPath(tsconfig);
-  // The loader only compiles. Node links the modules, so the service gets the same packages as its host.
+  // The loader only compiles. Node.js resolves the imports, so the service shares packages with this process.
   await importByName(`${LOADER}/register`);
 }
 
-/** Returns this package's package.json as an empty tsconfig, so that the loader uses defaults and does not search. */
+/** Returns our package.json as a stand-in tsconfig, so that the loader uses defaults and searches for no other. */
 function emptyTsconfig(): FoundFile {
   return (
     findOwnedFileInParents(import.meta.url, 'package.json') ?? fail('a service in TypeScript needs a tsconfig.json')

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Makes a member not ready while its service lags far behind the committed log. */
+/** Reports a member as not ready while its service lags far behind the committed log. */
 import { EXPECTED_WAIT_MS, type Readiness } from '../status/readiness.ts';
 
 const READINESS_SUBJECT = 'lag';
@@ -26,7 +26,7 @@ export class LagMonitor {
     this.#readiness = readiness;
   }
 
-  /** @param commitPosition undefined if the service has applied everything that is committed. */
+  /** Updates readiness. @param commitPosition undefined if the service has applied all committed entries. */
   check(nowNs: number, logPosition: number, commitPosition: number | undefined): void {
     this.checkAtNs = nowNs + LAG_CHECK_INTERVAL_NS;
     this.#startEndNs ??= nowNs + EXPECTED_WAIT_MS * 1e6;

@@ -236,10 +236,11 @@ const MAX_BATCH_NS = 500_000;
 
 /** Reads an image of the log entry by entry, never beyond what the cluster has committed. */
 export class LogReader {
-  /** The time that the entries of the last poll took. */
+  /** The time that the last poll spent applying entries. */
   durationNs = 0;
   /**
-   * Shared by all images, because a new image starts at the commit position, which may be inside a fragmented entry.
+   * One assembler serves all images, because a new image starts at the commit position, which may be in the middle of a
+   * fragmented entry.
    */
   readonly #assembler: ImageControlledFragmentAssembler;
   readonly #fragmentLimit: number;
@@ -283,7 +284,7 @@ export class LogReader {
         this.#batchEndNs = nowNs + MAX_BATCH_NS;
         sessions.flushReplyBatch();
         if (ioObserver.entryListener !== undefined) {
-          sessions.poll(nowNs); // sends the responses that have waited for the end of their entries
+          sessions.poll(nowNs); // sends the responses that were deferred until their entries ended
         }
       }
       // Requests of the service must reach the consensus module before the next entry is handled.
@@ -314,7 +315,7 @@ export class LogReader {
   }
 }
 
-// `VersionMonitor` rejects or warns about entries logged under another version, whose results could change.
+// `VersionMonitor` rejects or warns about entries from another app version, as their results could differ.
 
 const READINESS_SUBJECT = 'version';
 const UPGRADE_ADVICE =
@@ -326,7 +327,7 @@ const UPGRADE_ADVICE =
 const VOTE_DURATION_NS = 2e9;
 
 class VersionMonitor {
-  /** Version of the leader of the current term, or of the snapshot that was loaded. */
+  /** The app version of the current term's leader, or of the snapshot that was loaded. */
   logVersion: number;
   readonly #rule: AppVersionRule;
   readonly #logger: ComponentLogger;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tells a service how to connect to its own cluster as a client. A service on a follower needs that to send its own
- * message, because only the leader's `cluster.offer` reaches the log.
+ * Tells a service how to connect to its own cluster as a client. A service on a follower can get a message into the log
+ * only that way, because only the leader's `cluster.offer` reaches the log.
  */
 import { AeronError, ConfigurationError } from '@aeron/core';
 import { joinMessages, resolveSettings, withFields } from '@aeron/core/internal';
@@ -22,11 +22,11 @@ export interface Membership {
 }
 
 /**
- * Returns the membership as this member knows it now. That is local knowledge, so the replicated state must not depend
- * on it. With a Java consensus module, the membership comes from the properties of the container.
+ * Returns the membership as this member knows it now. It can differ between the members, so the replicated state must
+ * not depend on it. With a Java consensus module, the membership comes from the properties of the container.
  *
  * @throws ConfigurationError if those properties are missing the list of members, or the id of this member; AeronError
- * CLUSTER_CALL_NOT_ALLOWED before the service has joined the log, as in `onStart`.
+ *   CLUSTER_CALL_NOT_ALLOWED before the service has joined the log, as in `onStart`.
  */
 export function membershipOf({ aeron, context, announcedMembers: announced }: Cluster): Membership {
   if (announced === undefined) {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends to the consensus module of this member. On back pressure messages are queued in order, and the service handles
- * no further entry until they are sent. So a service makes the same requests on all members, whatever their speed.
+ * Sends a service's messages to its member's consensus module. On back pressure, messages are queued in order, and the
+ * service handles no further entry until they are sent. So a service makes the same requests on all members, whatever
+ * their speed.
  *
  * @source aeron-cluster/ConsensusModuleProxy
  */
@@ -33,11 +34,12 @@ interface FixedMessage<Fields> extends SbeFlyweight {
 }
 
 export class ModuleLink {
-  /** Shared by all messages of the service, including those to clients. */
+  /** The buffer for `claim` calls. It is shared by all messages of the service, including those to clients. */
   readonly claims = new Claims();
   readonly hold = new ResponseHold();
   /**
-   * Whether the module supports this implementation's extra messages. See docs/internals/consensus.md#time-and-timers.
+   * Whether the consensus module understands messages that Java Aeron lacks. See
+   * docs/internals/consensus.md#time-and-timers.
    */
   hasExtendedProtocol = false;
   /**
@@ -69,7 +71,7 @@ export class ModuleLink {
     return Math.min(this.#publication.maxMessageLength, this.maxLogMessageLength) - SESSION_HEADER_LENGTH;
   }
 
-  /** Sends a message of the service to the log. The consensus module adds leadership term and time. */
+  /** Sends a service message for the log. The consensus module adds the leadership term id and the timestamp. */
   offer(bytes: Uint8Array, offset: number, length: number): void {
     const { maxMessageLength } = this;
     if (length > maxMessageLength) {
@@ -118,7 +120,7 @@ export class ModuleLink {
     }
   }
 
-  /** Reports the service's position every 64 TimerEvents, so that the module can discard the events before it. */
+  /** Reports the service's position every 64 timer events, so that the module can forget the earlier events. */
   onTimerEvent(logPosition: number): void {
     if (this.hasExtendedProtocol && ++this.#timerEventCount % TIMER_EVENTS_PER_POSITION === 0) {
       this.postPosition(logPosition);

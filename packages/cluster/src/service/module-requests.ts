@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The requests of the consensus module to a service. The latest request of each kind is kept until it is done.
+ * The requests of the consensus module to a service. The latest request of each kind is stored until the service has
+ * handled it.
  *
  * @source aeron-cluster/ServiceAdapter
  */
@@ -26,7 +27,7 @@ export class ModuleRequests {
   join: JoinRequest | undefined;
   /** The position at which the service terminates. */
   termination: { readonly logPosition: number; readonly ackRequired: boolean } | undefined;
-  /** The position to acknowledge. */
+  /** The log position that the consensus module asked the service to acknowledge. */
   ackPosition: number | undefined;
   readonly #subscription: Subscription;
   readonly #assembler: ControlledFragmentAssembler;
@@ -107,12 +108,12 @@ export class ModuleRequests {
   /** Drops pending requests, which must be from an earlier run of the module, and starts accepting new ones. */
   attach(): void {
     while (this.poll() > 0) {
-      // dropped
+      // requests are dropped until `#isAttached` is set
     }
     this.#isAttached = true;
   }
 
-  /** @returns the number of fragments read. @throws AeronError INVALID_MESSAGE. */
+  /** Reads requests. @returns the number of fragments read. @throws AeronError INVALID_MESSAGE. */
   poll(): number {
     this.#endNs = undefined;
     const fragments = this.#subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);

@@ -46,14 +46,14 @@ import type { CorruptionListener, FileCorruption } from './service-files.ts';
 import type { ServiceIoObserver } from './service-io-observer.ts';
 
 /**
- * Maximum time for which corruption is reported as `isRepairing`. Readers wait that long before they are notified of
+ * Corruption is reported as `isRepairing` for at most this long. Readers wait during that time, and are then told of
  * the corruption.
  */
 const FIRST_ATTEMPT_LIMIT_NS = 5e9;
 const MIN_BACKOFF_NS = 1.5e9;
 /**
  * The maximum delay between repair attempts. It is well above 5 s, because each attempt reads from the other members,
- * and a read postpones their retention by 5 s.
+ * and each read stops those members from deleting old data for 5 s.
  */
 const MAX_BACKOFF_NS = 12e9;
 const NO_RANGES: readonly ByteRange[] = [];
@@ -76,8 +76,8 @@ class UnverifiedFile {
   /** Whether there may be more corruption than `corrupt` lists. */
   needsCheck = true;
   /**
-   * Whether only a peer has reported the corruption. If so, no rewrite from the log is requested, because that needs a
-   * restart, which a peer must not be able to trigger.
+   * Whether a peer has reported the corruption, but this member has not run into it. If so, it requests no rewrite from
+   * the log, because that needs a restart, which a peer must not be able to trigger.
    */
   isOnlyReported = false;
   /** The corrupt ranges that scans have found since the last check started. */
@@ -93,7 +93,7 @@ class UnverifiedFile {
   loadedRanges = NO_RANGES;
   /** A replay of the log can't rewrite any part of the file before this position. */
   unwritableEnd = 0;
-  /** The end of the range for which a rewrite from the log was requested. Set until the module responds. */
+  /** The end of the range whose rewrite from the log was requested. Set until the consensus module responds. */
   requestedEnd: number | undefined;
   problem = 'blocks are corrupt';
   reportedRanges = NO_RANGES;
@@ -252,8 +252,8 @@ export class OnlineFileRepair implements CorruptionListener {
       }
       store.unverifiedFiles.clear();
     }
-    // Wait until the other members are known. This implementation's consensus module lists them before the service
-    // joins the log.
+    // Wait until the other members are known. The consensus module lists them before the service joins the log, unless
+    // it is a Java module.
     if (nowNs >= this.dueNs && (state.members !== undefined || state.memberId >= 0)) {
       this.#round ??= this.#runRound(nowNs);
     }
@@ -287,7 +287,7 @@ export class OnlineFileRepair implements CorruptionListener {
     return this.#dependencies.store.live.get(file.name) === file;
   }
 
-  /** Makes one repair attempt for each file that is due. Files for which readers are waiting come first. */
+  /** Makes one repair attempt for each file whose retry time has come. Files with waiting readers come first. */
   *#runRound(startNs: number): Task<void> {
     const { openSource, platform } = this.#dependencies;
     const pool = new SourcePool(platform.clock, this.archives.map(openSource), CONNECT_LIMIT_NS);
@@ -344,7 +344,7 @@ export class OnlineFileRepair implements CorruptionListener {
     }
     unverified.corrupt = unverified.corrupt.flatMap((each) => blockRangesOutside(each, file.abandoned));
     if (unverified.mustRetry) {
-      return; // the file is still due, so another attempt follows immediately
+      return; // `retryAtNs` is unchanged, so another attempt follows immediately
     }
     unverified.unrepairedRanges = unverified.corrupt;
     unverified.retryAtNs = platform.clock.nanoTime() + unverified.backoffNs.next();
@@ -389,7 +389,7 @@ export class OnlineFileRepair implements CorruptionListener {
     if (end === undefined || unverified.requestedEnd !== undefined || unverified.isOnlyReported) {
       return;
     }
-    // The rewrite needs a restart. Mark the file first, because the mark tells the next start which file to repair.
+    // The rewrite needs a restart. Write the marker file first, as it tells the next start which file to repair.
     if (end > unverified.unwritableEnd && link.hasExtendedProtocol && this.#writeMarkerFile(name, 'unverified')) {
       unverified.requestedEnd = end;
       link.post(new RewriteRequestFlyweight(), { serviceId: config.serviceId, end, name });

@@ -14,17 +14,14 @@ export class ReplayCost {
   }
 
   /**
-   * Adds to the replay time, also on followers and in replays, so that elections and restarts don't postpone snapshots.
+   * Adds to the replay time. Followers and replays count too, so that elections and restarts don't postpone snapshots.
    */
   onApplied(durationNs: number): void {
     this.#replayNs += Math.round(durationNs);
     this.#counters.replayTime.set(this.#replayNs);
   }
 
-  /**
-   * Resets the times when a snapshot begins. If that snapshot fails, the next attempt is therefore delayed by a full
-   * interval.
-   */
+  /** Resets the times when a snapshot begins. So if that snapshot fails, the next attempt waits a full interval. */
   onSnapshotBegin(): void {
     this.#replayNs = 0;
     this.#snapshotNs = 0;

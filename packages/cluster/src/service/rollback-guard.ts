@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Puts a service's `minReaderVersion` into the log as a marker, and stops older code at that marker. See
+ * Writes a service's `minReaderVersion` to the log as a version marker. Older code stops when it reads that marker. See
  * docs/internals/recovery.md#rollback.
  */
 import { type MinReaderMarkerFields, MinReaderMarkerFlyweight } from '@aeron/codecs/internal-cluster';
@@ -40,7 +40,7 @@ interface GuardDependencies {
 export class RollbackGuard {
   readonly #dependencies: GuardDependencies;
   #version = 0;
-  /** The lowest `minReaderVersion` since the start. The module appends its marker when all members are upgraded. */
+  /** The lowest `minReaderVersion` since startup. Its marker is appended once all members are upgraded. */
   #baseline = 0;
   /** The service version of the leader that appended the current log entry. */
   #leaderVersion: number;
@@ -66,7 +66,7 @@ export class RollbackGuard {
     this.#leaderVersion = dependencies.config.appVersion;
   }
 
-  /** @throws AeronError CLUSTER_APP_VERSION if the snapshot has a pending marker that excludes this version. */
+  /** @throws AeronError CLUSTER_APP_VERSION if the snapshot has a pending marker that requires a newer version. */
   onSnapshotLoad({ appVersion, leaderVersion, pendingRises }: LoadedSnapshot): void {
     const { config, logger, state } = this.#dependencies;
     for (const rise of pendingRises) {
@@ -99,7 +99,8 @@ export class RollbackGuard {
   }
 
   /**
-   * Reports the baseline, and starts monitoring if `minReaderVersion` is a function. Call it after `onStart`.
+   * Reports the initial `minReaderVersion` to the consensus module, and starts monitoring if `minReaderVersion` is a
+   * function. Call it after `onStart`.
    *
    * @throws AeronError INVALID_ARGUMENT if the version is invalid, so that the deployment fails.
    */
@@ -118,7 +119,7 @@ export class RollbackGuard {
     this.#leaderVersion = appVersion;
   }
 
-  /** Defers responses until the entry ends, because a service may respond before it enables a feature flag. */
+  /** Defers responses until the entry ends, because the service may respond first and then enable a feature flag. */
   onEntry(): void {
     this.#isInEntry = this.#version < this.#dependencies.config.appVersion;
     this.#updateHold();
@@ -150,7 +151,7 @@ export class RollbackGuard {
     this.poll();
   }
 
-  /** Applies the marker of any service. @throws AeronError CLUSTER_APP_VERSION if this service must not continue. */
+  /** Handles any service's version marker. @throws AeronError CLUSTER_APP_VERSION if this service must stop. */
   onMarker(marker: VersionRise & { readonly serviceId: number }): void {
     const { clock, config, link, logger, sessions } = this.#dependencies;
     requireReplayable(marker, config, logger);

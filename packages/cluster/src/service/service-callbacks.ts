@@ -40,14 +40,16 @@ const STEPS: ArgumentKind = {
   accepts: (value) => typeof Object(value).next === 'function' && !(Symbol.asyncIterator in Object(value)),
 };
 
-/** Runs one step. @returns whether there are more steps. */
+/** Runs the iterator's next step. @returns whether there are more steps. */
 function hasMore(steps: Iterator<unknown>): boolean {
   const { done, value } = requireSyncResult('a step', steps.next());
   requireSyncResult('a step', value);
   return !done;
 }
 
-/** The part of a `ClusteredService` that gets messages. Importing that type would create a cycle. */
+/**
+ * The message callbacks of `ClusteredService`. They are repeated here, because importing that type would be circular.
+ */
 interface MessageCallbacks {
   onSessionMessage(
     session: ClientSession | undefined,
@@ -75,7 +77,7 @@ export class ServiceCallbacks {
   readonly #ioObserver: ServiceIoObserver;
   readonly #failures: ServiceFailures;
   #current: CallbackName | undefined;
-  /** The remaining steps of the current entry. */
+  /** The steps of the current log entry that the service registered with `continueEntry`, and that have not run yet. */
   #remainingSteps: { readonly name: CallbackName; readonly steps: Iterator<unknown> } | undefined;
 
   readonly #onLateFailure = (error: unknown): void => this.#failures.report('a promise', error);
@@ -86,7 +88,7 @@ export class ServiceCallbacks {
     this.#failures = dependencies.failures;
   }
 
-  /** Whether the service is between two steps of an entry, when its state must not be read. */
+  /** Whether the service is between two steps of a log entry. Its state is incomplete then, and must not be read. */
   get isWithinEntry(): boolean {
     return this.#remainingSteps !== undefined;
   }
@@ -105,7 +107,7 @@ export class ServiceCallbacks {
   }
 
   /**
-   * Calls the service, and reports its failure.
+   * Calls a callback of the service, and reports any error that it throws.
    *
    * @returns undefined after a failure.
    * @throws AgentTerminationError if the service throws that to terminate the node.
@@ -138,7 +140,7 @@ export class ServiceCallbacks {
   }
 
   /**
-   * Logs a failure of the running callback. Later responses are deferred until the members have compared the failure.
+   * Logs a failure of the running callback. Later responses wait until the members have checked that all failed alike.
    */
   reportFailure(error: unknown): void {
     if (this.#ioObserver.onFailure()) {
@@ -153,7 +155,7 @@ export class ServiceCallbacks {
     return session && (sessionOwner(session) ?? `session:${session.id}`);
   }
 
-  /** Like `attempt`, for an entry without a payload. `id` is the entry's session, timer or leadership term. */
+  /** Like `attempt`, for a log entry without a payload. `id` is the id of its session, timer or leadership term. */
   applyEntry(name: CallbackName, id: number | bigint, call: () => unknown): void {
     this.#ioObserver.onEntry(name, id);
     const { progress, state } = this.#dependencies;
@@ -237,7 +239,7 @@ export class ServiceCallbacks {
     return new AgentTerminationError(this.#failures.describe(name, cause), { cause });
   }
 
-  /** @throws AeronError CLUSTER_CALL_NOT_ALLOWED unless the service handles an entry of the log. */
+  /** @throws AeronError CLUSTER_CALL_NOT_ALLOWED unless the service is currently handling a log entry. */
   requireEntry(operation: string): void {
     const name = this.#current;
     if (name !== undefined && HANDLES_ENTRY[name]) {

@@ -20,7 +20,7 @@ import { containerSettings } from './container-settings.ts';
 
 /** A service that this process has launched. */
 export class ClusteredServiceContainer implements AsyncDisposable {
-  /** Every setting as resolved. */
+  /** The resolved values of all settings. */
   readonly config: ContainerConfig;
   /**
    * Settles when the service has stopped. It resolves after `close`, and when the cluster or the consensus module stops
@@ -59,7 +59,7 @@ export class ClusteredServiceContainer implements AsyncDisposable {
   }
 
   /**
-   * Runs the duty cycles when the application calls `invoke()`.
+   * The invoker that runs the service. Each call of its `invoke()` runs one duty cycle.
    *
    * @throws ConfigurationError unless it was launched with `callingThread: 'invoked'`.
    */
@@ -72,7 +72,7 @@ export class ClusteredServiceContainer implements AsyncDisposable {
   }
 
   /**
-   * Stops the service, and with it the member. Idempotent.
+   * Stops the service, which also stops the member. Idempotent.
    *
    * @throws the error that made the container fail, as `closed` does.
    */

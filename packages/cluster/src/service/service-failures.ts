@@ -21,7 +21,7 @@ const MAX_TEXT_LENGTH = 1000;
 interface FailureTargets {
   readonly serviceId: number;
   readonly clock: Clock;
-  /** The entry that the service applies, or applied last. */
+  /** Returns the position and time of the log entry that the service is applying, or applied last. */
   readonly entry: () => { readonly logPosition: number; readonly timeMs: number };
   readonly past: EntryPositions;
   /** Logs an error and increments the error counter. */
@@ -49,14 +49,16 @@ export class ServiceFailures {
     return `service ${this.#targets.serviceId} failed in ${location}: ${causeText}`;
   }
 
-  /** @param caller the caller whose message caused the failure. Without one, each call site counts as a caller. */
+  /**
+   * @param caller the caller whose message caused the failure, for rate limiting the log. It defaults to `location`.
+   */
   report(location: string, cause: unknown, caller = location): void {
     const { clock, onError, count, entry, past } = this.#targets;
     if (!this.#logLimiter.admit(caller, clock.nanoTime() / NS_PER_MS)) {
       count();
     } else {
       const { logPosition, timeMs } = entry();
-      // Only a warning if an earlier run already applied this entry, and so reported its failure.
+      // Log only a warning if an earlier run applied this entry, because that run already reported the failure.
       const isDuplicate = logPosition > 0 && logPosition <= past.appliedPosition;
       const isReplay = isDuplicate || (timeMs > 0 && timeMs < this.#startMs);
       const text = withFields`at logPosition=${logPosition} (isReplay=${isReplay}), ${this.describe(location, cause)}`;
@@ -89,10 +91,10 @@ function safeString(print: () => string): string {
   }
 }
 
-// Shows which entry of the log a service is applying, so that the consensus module can name it if the service hangs.
-// It also decides which entries the service skips. See docs/internals/typed-services.md#bounded-work.
+// Publishes which log entry a service is applying, so that the consensus module can report that entry if the service
+// hangs. This code also decides which entries the service skips. See docs/internals/typed-services.md#bounded-work.
 
-/** Offsets in the service's mark file. They are the last fields before its error log. */
+/** The offsets of the two positions in the service's mark file. They are the last fields before the error log. */
 const APPLIED_POSITION = 8176;
 const SKIPPED_POSITION = 8184;
 
@@ -103,8 +105,7 @@ export interface EntryPositions {
 }
 
 /**
- * Reads the positions from the mark file of the last run. Call it before this run claims the mark file, because
- * claiming clears the positions.
+ * Reads the positions that the previous run left in the mark file. Call it before claiming the file, which clears them.
  */
 export function readEntryPositions(markFile: AtomicBuffer): EntryPositions {
   const read = (offset: number): number => (offset + 8 <= markFile.capacity ? markFile.getFloat64(offset) || 0 : 0);
@@ -141,7 +142,7 @@ export class EntryProgress {
    */
   begin(logPosition: number): boolean {
     const { entry, skipPositions } = this.#dependencies;
-    // A plain store is enough, because the module acts only on a value that it has seen for several seconds.
+    // A non-atomic write is enough, because the consensus module acts only on a value that is unchanged for seconds.
     entry.setPlain(logPosition);
     if (skipPositions.length === 0 || !skipPositions.includes(logPosition)) {
       return true;
@@ -165,7 +166,7 @@ export class EntryProgress {
     }
   }
 
-  /** Records that an entry that spans several duty cycles completed a step. */
+  /** Records the completion of one step of a log entry that spans several duty cycles. */
   onStep(): void {
     this.#dependencies.steps.increment();
   }

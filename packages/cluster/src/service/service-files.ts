@@ -7,13 +7,15 @@ import { FILE_BLOCK_HEADER_BYTES, type FileBlock, FileWindow, MAX_FILE_BLOCK_LEN
 import { isFileName, type ListedFile } from '../files/service-file-list.ts';
 import type { FileStore } from './file-store.ts';
 
-/** This member's information about a corrupt location in a file. */
+/** What this member knows about a corrupt location in a service file. */
 export interface FileCorruption {
-  /** True during the first repair attempt, from the other members and the local log. Lasts at most 5 seconds. */
+  /**
+   * True during the first attempt to repair the data from the other members or the local log, for at most 5 seconds.
+   */
   readonly isRepairing: boolean;
   /**
-   * Whether another member may still have an intact copy. That is the case while the search for a copy is running, and
-   * if the search has not reached all members.
+   * Whether another member may still have an intact copy. It is true while the search for a copy is running, and also
+   * if some members could not be reached.
    */
   readonly mayHaveCopy: boolean;
   /** The problem, each member's response, and the members that could not be reached. */
@@ -23,13 +25,13 @@ export interface FileCorruption {
 /** @internal */
 export interface CorruptionListener {
   corruptionAt(name: string, position: number): FileCorruption | undefined;
-  /** The ranges whose blocks look intact, but are known to come from another incarnation of the cluster. */
+  /** Returns the ranges whose blocks have valid checksums, but were written by another incarnation of the cluster. */
   foreignRanges(name: string): readonly ByteRange[];
   /** Receives the blocks that a scan read, except those in abandoned ranges. */
   onScanned(name: string, blocks: readonly FileBlock[]): void;
   retryRepair(name: string): void;
   onAbandoned(name: string): void;
-  /** Terminates this run of the service, because the service needs a block that is corrupt. */
+  /** Called when the service reads a corrupt block. Terminates this run of the service. */
   onNeeded(name: string, position: number): never;
 }
 
@@ -54,14 +56,14 @@ export interface ServiceFilesDependencies {
 export class ServiceFiles {
   readonly #dependencies: ServiceFilesDependencies;
 
-  /** @internal For the container. */
+  /** @internal Only the service container creates this object. */
   constructor(dependencies: ServiceFilesDependencies) {
     this.#dependencies = dependencies;
   }
 
   /**
-   * Adds one block with a copy of all parts, at the position `length(name) ?? 0`. It does not wait for the disk,
-   * because the log has the entry already. It never throws because of this member's disk.
+   * Adds one block with a copy of all parts, at the position `length(name) ?? 0`. The call does not wait for the disk,
+   * because the data can be rebuilt from the log entry. A local disk error never makes it throw.
    *
    * @returns the checksum of the block, which also covers all blocks before it.
    * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside the callbacks for entries of the log; INVALID_ARGUMENT.
@@ -104,7 +106,8 @@ export class ServiceFiles {
   }
 
   /**
-   * Returns a new, verified copy of what one append added. Any callback may call it.
+   * Returns a verified copy of the block that starts at `position`, which is the data of one `append` call. Any
+   * callback may call it.
    *
    * The result of an entry must not depend on a disk. So if the block is corrupt, the service applies no further entry
    * and sends nothing more, even if it catches the error. The member restarts within its process, and repairs the file.
@@ -179,8 +182,8 @@ export class ServiceFiles {
   }
 
   /**
-   * Accepts the loss of whole blocks, on all members. From then on, no member verifies, repairs, reports or needs these
-   * blocks. The bytes on the disk stay as they are.
+   * Marks a range of blocks as permanently lost, on all members. The range must start and end at block boundaries. From
+   * then on, no member verifies, repairs, reports or needs these blocks. The bytes on the disk stay as they are.
    *
    * @throws the errors of `append`.
    */
@@ -198,7 +201,7 @@ export class ServiceFiles {
     return new FileWindow(name, from, this.#dependencies.store.read(name, from, to - from));
   }
 
-  /** Whether the position is inside a block. A read there is a bug in the service, not corruption. */
+  /** Whether the position is in the middle of a block. A read there is a bug in the service, not corruption. */
   #isWithinBlock(file: ListedFile, position: number): boolean {
     const { store } = this.#dependencies;
     function* read(from: number, length: number) {

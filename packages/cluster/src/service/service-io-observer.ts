@@ -12,7 +12,9 @@ const EMPTY: PayloadSource = new Uint8Array(0);
 
 export class ServiceIoObserver {
   readonly digests: DigestBuilder | undefined;
-  /** A fatal error, which terminates the service even if caught. Once set, all outputs are rejected. */
+  /**
+   * A fatal error, which terminates the service even if the service catches it. Once it is set, every output throws it.
+   */
   termination: Error | undefined;
   /** Notified when an entry starts and ends. */
   entryListener: { onEntry(): void; onEntryEnd(): void } | undefined;
@@ -57,8 +59,8 @@ export class ServiceIoObserver {
    * Records an output of the service. Outputs outside a log entry are not replicated and may differ between members, so
    * they are ignored.
    *
-   * @throws AeronError INVALID_ARGUMENT for a bad range. The range is checked here so that all members throw the same
-   * error, because only the leader actually sends.
+   * @throws AeronError INVALID_ARGUMENT for a bad range. Only the leader actually sends, so the range is checked here,
+   *   where all members throw the same error.
    */
   onOutput(
     kind: OutputKind,
@@ -79,13 +81,13 @@ export class ServiceIoObserver {
     }
   }
 
-  /** Records a callback failure. @returns whether the members will compare it. */
+  /** Records a callback failure. @returns whether the members will compare their digests because of this failure. */
   onFailure(): boolean {
     this.onOutput('throw', -1);
     return this.#isInEntry && this.digests?.onFailure() === true;
   }
 
-  /** Runs `act` as if no entry were being handled, so that its outputs do not count as replicated. */
+  /** Runs `act` as if no log entry were being handled, so that its outputs are not treated as replicated. */
   outsideEntry(act: () => void): void {
     const wasInEntry = this.#isInEntry;
     this.#isInEntry = false;

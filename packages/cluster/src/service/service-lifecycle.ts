@@ -55,9 +55,9 @@ interface JoinedLog {
 }
 
 export class ServiceLifecycle {
-  /** The work count since the last reset to 0. */
+  /** The work done since the agent last reset this field, which it does in each duty cycle. */
   workCount = 0;
-  /** Undefined until the consensus module of this member runs. */
+  /** The commit position counter. It is undefined until this member's consensus module runs. */
   commitPosition: GuardedCounter | undefined;
   /** Whether the last poll left committed entries unread. While that is so, the service keeps polling. */
   isBehind = false;
@@ -65,10 +65,10 @@ export class ServiceLifecycle {
   hasStarted = false;
   readonly snapshots: ServiceSnapshots;
   readonly #dependencies: ServiceDependencies;
-  /** Recording of the log in the archive of this member; -1 until the service has read a live log. */
+  /** The recording id of the log in this member's archive; -1 until the service has read a live log. */
   #logRecordingId = -1;
   #commitWatch: CounterWatch | undefined;
-  /** The version of the snapshot being loaded. Cleared when `onStart` succeeds. */
+  /** The application version that wrote the snapshot being loaded. Cleared when `onStart` succeeds. */
   #unreadVersion: string | undefined;
   #isStandby = false;
   #hasTerminated = false;
@@ -82,7 +82,7 @@ export class ServiceLifecycle {
   *run(): Task<never> {
     const { aeron, config, requests } = this.#dependencies;
     const { countersReader: counters } = aeron;
-    // Waits for the recovery counter first, because the commit position counter may be left over from a stopped module.
+    // Wait for the recovery counter first, because a stopped consensus module may have left a commit position counter.
     const recovery = yield* until('AWAIT_CONSENSUS_MODULE', () => readRecoveryInfo(counters, config.clusterId));
     this.commitPosition = yield* until('AWAIT_CONSENSUS_MODULE', () =>
       findClusterCounter(counters, 'COMMIT_POSITION', config.clusterId),
@@ -125,7 +125,7 @@ export class ServiceLifecycle {
       failure = toError(error);
     }
     if (this.#dependencies.ioObserver.termination !== undefined) {
-      // Throws without acknowledging the failed start, because that would stop the consensus module permanently.
+      // Throw without reporting the failed start to the consensus module, which would then stop permanently.
       throw this.#dependencies.ioObserver.termination;
     }
     link.postPosition(logPosition);
@@ -142,7 +142,7 @@ export class ServiceLifecycle {
     link.acknowledge(logPosition, timestamp, failure === undefined ? aeron.clientId : -1);
     if (failure !== undefined) {
       yield* until('FLUSH', () => link.isFlushed || undefined);
-      // A service that terminates the node on purpose gives its own advice.
+      // Add no advice if the service terminated the node on purpose, because its error already has advice.
       const advice =
         this.#unreadVersion === undefined || isAeronError(failure.cause, 'TERMINATED')
           ? ''
@@ -230,12 +230,13 @@ export class ServiceLifecycle {
     }
   }
 
-  /** Applies all entries before the start of this log. */
+  /** Applies the entries between the service's position and the start of the log image, by replaying them. */
   *#applyEntriesBefore({ logPosition }: JoinRequest, { joinPosition }: Image): Task<void> {
     const { state, aeron, archiveConfig } = this.#dependencies;
     const details = withFields`logPosition=${logPosition} joinPosition=${joinPosition} servicePosition=${state.logPosition}`;
     if (joinPosition > logPosition) {
-      // An election closed the module's subscription, so the log moved past the position. Another join request follows.
+      // An election closed the module's subscription, so the log moved past `logPosition`. A new join request will
+      // follow.
       throw new AeronError('CLUSTER', withFields`the consensus module is no longer using this log: ${details}`);
     }
     if (joinPosition < logPosition || joinPosition < state.logPosition) {
@@ -327,7 +328,7 @@ export class ServiceLifecycle {
     if (position >= endPosition || image.isClosed || image.isEndOfStream) {
       return true;
     }
-    // Stops waiting for committed entries that a failed leader never sent, because the local archive has them.
+    // Stop waiting for committed entries that a failed leader never sent. They can be replayed from the local archive.
     const isBehind = position < (this.commitPosition?.get() ?? 0);
     return (
       this.#dependencies.requests.join !== undefined && isBehind && this.#dependencies.link.isFlushed && image.lag === 0
@@ -338,7 +339,7 @@ export class ServiceLifecycle {
   *#applyBatch(image: Image, endPosition: number): Task<number> {
     const { reader, entries, files, link, callbacks, clock, meter, replayCost } = this.#dependencies;
     if (!link.isFlushed || (files.store.failure !== undefined && files.store.isFull)) {
-      return 1; // there is more to read, but it must wait
+      return 1; // non-zero, so that the caller does not conclude that the log has ended
     }
     const limitPosition = Math.min(this.commitPosition?.get() ?? 0, endPosition);
     const fragments = reader.poll(image, limitPosition);
@@ -366,7 +367,7 @@ export class ServiceLifecycle {
     return fragments;
   }
 
-  /** Executes the module's ack and termination requests once the service has reached their positions. */
+  /** Executes the consensus module's ack and termination requests once the service has reached their log positions. */
   *#serveRequests(): Task<void> {
     const { requests, state, link } = this.#dependencies;
     const { termination, ackPosition } = requests;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** An observer sees the inputs and outputs of a service. All of them must be the same on all members. */
+/** An observer sees the inputs and outputs of a service, which must be identical on all members. */
 
-/** The kinds of output of a service: the calls with which it acts, and `throw` for a callback that failed. */
+/** The kinds of output of a service: its calls that have an effect, and `throw` for a callback that failed. */
 export type OutputKind = 'send' | 'offer' | 'scheduleTimer' | 'cancelTimer' | 'closeSession' | 'digest' | 'throw';
 
 /** An entry of the log, as the service gets it. */
@@ -9,9 +9,9 @@ export interface ObservedEntry {
   readonly callback: CallbackName;
   readonly logPosition: number;
   readonly timestamp: number;
-  /** Id of the session, timer or leadership term; -1 for a message of a service. */
+  /** The id of the session, timer or leadership term; -1 for a message that a service sent. */
   readonly id: number | bigint;
-  /** Valid only during the call. */
+  /** The entry's payload. It is valid only during the call of `onEntry`. */
   readonly payload: Uint8Array;
 }
 

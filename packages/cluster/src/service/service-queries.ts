@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Passes queries and validation requests to the service. They are not log entries, so the service can't act on the
- * cluster while it handles them, and no digest covers their responses.
+ * Passes queries and validation requests to the service. They are not log entries, so the service can't change
+ * replicated state while it handles them, and their responses are not compared between members.
  */
 import {
   type SessionQueryFlyweight,
@@ -76,8 +76,8 @@ export class ServiceQueries {
       const buffer = AtomicBuffer.allocate(length);
       buffer.bytes.set(Buffer.concat(chunks));
       meter.onQuery(session, queryId, length);
-      // If `onValidate` throws, the message is admitted. An early validation admits the message only if
-      // `onValidateEarly` returns true. Otherwise a regular validation follows.
+      // A pre-check (no log position) admits the message only if `onValidateEarly` returns true, and otherwise a full
+      // validation follows. A full validation also admits the message if `onValidate` throws.
       const isAdmitted =
         logPosition === NULL_VALUE
           ? session !== undefined &&

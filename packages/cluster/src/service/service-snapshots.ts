@@ -54,9 +54,9 @@ import type { ServiceDependencies } from './service-dependencies.ts';
 import { SnapshotCopy, type SnapshotMessage, type SnapshotSequence } from './snapshot-copy.ts';
 
 const FAILED = -1;
-/** The ratio of pause time to work time in a background snapshot, which leaves CPU time for responses. */
+/** A background snapshot pauses this many times as long as it works, which leaves CPU time for responses. */
 const PAUSE_FACTOR = 2;
-/** Caps the pause after a step, which may have been slow only because the thread was preempted. */
+/** The maximum pause after a step. It is capped, because a step may be slow only because the thread was preempted. */
 const MAX_PAUSE_NS = 1_000_000;
 
 /** The service's part of a snapshot, which is written after `onTakeSnapshot` returns. */
@@ -67,7 +67,7 @@ interface Body {
 }
 
 export class ServiceSnapshots {
-  /** The duration of the longest step since this field was reset. It can explain a pause of the thread. */
+  /** The duration of the longest snapshot step since this field was reset. It is used to explain a blocked thread. */
   longestStepNs = 0;
   readonly #dependencies: ServiceDependencies;
   #task: Task<void> | undefined;
@@ -76,7 +76,9 @@ export class ServiceSnapshots {
   #copyStep = '';
   #writtenCount = 0;
   #pausedUntilNs = Number.NEGATIVE_INFINITY;
-  /** Whether the current snapshot was acknowledged. From then on, the service continues with the log. */
+  /**
+   * Whether the current snapshot was acknowledged to the consensus module. The service then resumes applying the log.
+   */
   #isAcknowledged = false;
 
   constructor(dependencies: ServiceDependencies) {
@@ -137,7 +139,8 @@ export class ServiceSnapshots {
     const { logPosition, time } = state;
     let isInBackground = false;
     const onFrozen = (): void => {
-      // Acknowledges early, except to a Java module, which would treat the snapshot as complete.
+      // Acknowledge before the snapshot is written. A Java consensus module would treat it as complete, so it must
+      // wait.
       if (link.hasExtendedProtocol) {
         isInBackground = this.#isAcknowledged = true;
         link.acknowledge(logPosition, time, WRITTEN_IN_BACKGROUND);
@@ -193,10 +196,11 @@ export class ServiceSnapshots {
       write: (writer) => copy.drain((message) => writer.write(message)),
     });
     try {
-      // Interleaves copying and writing, which frees memory and shows the module that the snapshot is progressing.
+      // Write while copying. That frees memory sooner, and shows the consensus module that the snapshot is progressing.
       for (let step = copying.next(); step.done !== true; step = copying.next()) {
         this.#copyStep = step.value;
-        yield recording.next().value as string; // never finishes before the copy
+        // the recording can't finish before the copy, so the value is always a step name
+        yield recording.next().value as string;
       }
       this.#copyStep = '';
       onFrozen();
@@ -254,14 +258,14 @@ export class ServiceSnapshots {
   }
 }
 
-// Checks and writes what `onTakeSnapshot` returns. The check matters, because a snapshot without the state would lose
-// that state at the next start.
+// Checks and writes what `onTakeSnapshot` returns. Without the check, a wrong return value would give an empty
+// snapshot, and the next start would lose the state.
 
 /** The maximum number of messages that are written in one duty cycle. */
 const MESSAGES_PER_STEP = 64;
 /** Maximum bytes written per duty cycle, which bounds how long a background snapshot delays log entries. */
 const LENGTH_PER_STEP = 256 * 1024;
-/** Maximum duration of a step, for services that produce messages slowly, as before JIT compilation. */
+/** The maximum duration of a step. It limits services that produce messages slowly, e.g. before JIT compilation. */
 const STEP_NS = 500_000;
 
 function isBackgroundSnapshot(snapshot: unknown): snapshot is BackgroundSnapshot {
@@ -284,12 +288,12 @@ function declaredLengths(snapshot: BackgroundSnapshot): MessageLengths | undefin
   return { largestLength: maxMessageLength, totalLength: Number.POSITIVE_INFINITY };
 }
 
-/** Converts the result of `onTakeSnapshot` to a message sequence. Errors do not reveal the state. */
+/** Converts the result of `onTakeSnapshot` to a message sequence. Error messages never include the service's data. */
 function toSnapshotSequence(contents: SnapshotContents | undefined): SnapshotSequence {
   if (typeof contents === 'string' || ArrayBuffer.isView(contents) || contents instanceof AtomicBuffer) {
     return [contents as MessageBytes];
   }
-  // Rejects a Map, whose keys and values would be concatenated irreversibly as two-part messages.
+  // Reject a Map: each key-value pair would be treated as two parts of one message, which can't be split again.
   if (!(contents instanceof Map) && (Symbol.iterator in Object(contents) || Symbol.asyncIterator in Object(contents))) {
     return contents as SnapshotSequence;
   }
@@ -306,7 +310,7 @@ function toSnapshotSequence(contents: SnapshotContents | undefined): SnapshotSeq
 interface BodyListener {
   /** Sees each message of the service before it is written. */
   readonly onMessage: (message: SnapshotMessage) => void;
-  /** Called for each message, so that the thread does not idle between them. */
+  /** Called after each message. It counts as work, so that the thread does not sleep between messages. */
   readonly onWritten: () => void;
 }
 
@@ -441,7 +445,7 @@ export function* loadSnapshot(
       version: formatVersion(label.appVersion),
       [Symbol.asyncIterator]: () => {
         if (read.hasEnded) {
-          // A second loop would find no message, and the service would mistake that for an empty state.
+          // A second iteration would yield no messages, and the service would mistake that for an empty state.
           const text = withFields`a snapshot is a stream, and can be read only once: recordingId=${recordingId}`;
           throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', text);
         }
@@ -479,8 +483,7 @@ async function* readSnapshotMessages(
   stopPosition: number,
   read: { position: number; hasEnded: boolean },
 ): AsyncGenerator<Message, void> {
-  // Don't iterate over a snapshot without a body. Its image may be gone by now, and the iterator would wait for another
-  // image.
+  // Don't iterate if the snapshot has no body. Its image may be gone, and the iterator would then wait for another.
   const hasBody = read.position < stopPosition;
   for await (const message of hasBody ? replay.subscription.messages({ endOnDisconnect: true }) : []) {
     read.position = message.position;

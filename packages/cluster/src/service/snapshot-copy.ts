@@ -8,11 +8,11 @@ import type { MessageBytes, MessageParts } from '@aeron/client';
 import { awaitPromise, type Clock, type Task, until } from '@aeron/core/internal';
 import { cloneMessage } from '../protocol/clone-message.ts';
 
-/** Maximum bytes copied but not yet archived. With a larger state, the next log entry waits for the archive. */
+/** The maximum bytes that are copied but not yet archived. With a larger state, the log waits for the archive. */
 const MAX_COPY_LENGTH = 64 * 1024 ** 2;
 /** The heap overhead per message. */
 const MESSAGE_OVERHEAD = 64;
-/** A step ends after this time or this many messages, so that the service shows that it is alive. */
+/** A step ends after this time or this many messages, so that the service can send heartbeats between steps. */
 const STEP_NS = 5_000_000;
 const MESSAGES_PER_STEP = 4096;
 
@@ -61,7 +61,7 @@ export class SnapshotCopy {
       this.#messages = [];
       for (let i = 0; i < messages.length; i++) {
         const message = messages[i] as string | Uint8Array;
-        messages[i] = ''; // frees the copy
+        messages[i] = ''; // lets the garbage collector free the message once it is written
         yield* write(message);
         this.#bufferedLength -= message.length + MESSAGE_OVERHEAD;
       }

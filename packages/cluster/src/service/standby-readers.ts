@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Passes the queries of readers to the service of a standby, together with the age of the service's state. See
+ * Passes the queries of readers (read-only sessions) to a standby's service, with the age of the service's state. See
  * docs/internals/consensus.md#queries.
  *
  * A query that has to wait is stored here. If it stayed in the stream from the module, it would block the module's
@@ -20,13 +20,12 @@ const MAX_MARK_COUNT = 256;
 const MAX_WAITING_LENGTH = 256 * 1024;
 const MIN_QUERY_LENGTH = 4096;
 /**
- * If all waiting queries together exceed this many bytes, each reader that sends a query may have only four small
- * queries waiting.
+ * While all waiting queries total more than this, a reader that sends a query may have only four small ones waiting.
  */
 const CONGESTED_BYTES = 16 * 1024 * 1024;
 const CONGESTED_READER_BYTES = 4 * MIN_QUERY_LENGTH;
 
-/** A freshness mark: every entry that was committed at `timeMs` is before `logPosition`. */
+/** Shows how fresh the state is: all entries that were committed at the time `timeMs` lie before `logPosition`. */
 interface FreshnessMark {
   readonly logPosition: number;
   readonly timeMs: number;
@@ -55,13 +54,13 @@ export class StandbyReaders {
   isBusy = false;
   readonly #dependencies: ReaderDependencies;
   readonly #readers = new Map<number, Reader>();
-  /** The marks that the service has not reached yet. */
+  /** The freshness marks whose log position the service has not reached yet. */
   readonly #marks: FreshnessMark[] = [];
-  /** The time of the last mark that the service has reached. All times come from the module's clock. */
+  /** The time of the last freshness mark that the service has reached, on the consensus module's clock. */
   #currentAtMs = Number.NEGATIVE_INFINITY;
   #chunks: Uint8Array[] = [];
   #waitingLength = 0;
-  /** Passes the waiting queries to the service again, one query in each step. */
+  /** The running pass that redelivers the waiting queries to the service, one query per step. */
   #sweep: Iterator<void> | undefined;
   #sweptPosition = 0;
   #sweptAtMs = 0;
@@ -125,7 +124,7 @@ export class StandbyReaders {
     return true;
   }
 
-  /** Must be called after the log was read, while there are readers. @returns the work count. */
+  /** Call it after each read of the log, as long as there are readers. @returns the work count. */
   poll(nowNs: number): number {
     const { callbacks, clock, sessions, state } = this.#dependencies;
     this.#consumeMarks();
@@ -174,8 +173,8 @@ export class StandbyReaders {
   }
 
   /**
-   * Passes a query to the service. A query that may wait is deferred until the service reaches its first
-   * `FreshnessMark`, because until then the state may be older than what the reader saw before a restart.
+   * Passes a query to the service. If `mayWait` is true, the query is deferred until the service reaches its first
+   * `FreshnessMark`. Until then, the state may be older than what the reader saw before a restart.
    */
   #dispatch(reader: Reader, query: Query, mayWait: boolean): void {
     const { callbacks, service } = this.#dependencies;

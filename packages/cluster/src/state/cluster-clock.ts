@@ -8,28 +8,27 @@ import type { Voters } from '../consensus/configuration.ts';
 
 export const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: NS_PER_MS } as const;
 
-/**
- * The fraction by which cluster time is slowed while it may be ahead of the wall clocks. NTP slews a clock at the same
- * rate.
- */
+/** Cluster time runs slower by this fraction while it may be ahead of the wall clocks. NTP slews at the same rate. */
 const SLEW_RATE = 0.0005;
-/** How long a reading of a member's clock is valid. The clock may have been set since then. */
+/** How long a reading of a member's wall clock stays valid. It expires because that clock may be adjusted later. */
 const READING_TTL_MS = 5000;
-/** A member that can't consult a quorum accepts a forward step of its own clock once the step has lasted this long. */
+/**
+ * Without readings from a quorum, a member accepts a forward jump of its wall clock once it has persisted this long.
+ */
 const STEP_ACCEPT_MS = 60_000;
 /**
- * Without a quorum of clocks, cluster time follows the local wall clock immediately if that clock gains at most at this
- * rate. A larger gain is accepted only after `STEP_ACCEPT_MS`.
+ * Without readings from a quorum, cluster time follows the local wall clock as long as that runs fast by at most this
+ * fraction. A larger gain is accepted only after `STEP_ACCEPT_MS`.
  */
 const MAX_DRIFT_RATE = 0.01;
-/** A clock is reported as skewed if it is off by this much, for `SKEW_REPORT_DELAY_MS`. */
+/** A clock is reported as skewed if it differs from cluster time by this much for `SKEW_REPORT_DELAY_MS`. */
 export const MAX_SKEW_MS = 2000;
 /** How long skew must persist before it is reported. A single reading may come from a delayed message. */
 const SKEW_REPORT_DELAY_MS = 1000;
 
 /**
- * The leader logs how far cluster time is ahead of the wall clocks as a timer event. Its id is this number minus the
- * difference in ms. As with `DISK_LEVEL_TIMER_IDS`, only a service with typed calls receives these events.
+ * The leader appends a timer event that states how far cluster time is ahead of the wall clocks. The timer id is this
+ * number minus that offset in ms. As with `DISK_LEVEL_TIMER_IDS`, only a typed service receives these events.
  */
 export const TIME_AHEAD_TIMER_ID = -1000;
 
@@ -47,8 +46,7 @@ export class SlewedClock {
   readonly #clock: Pick<Clock, 'elapsedNs' | 'nanoTime'>;
   readonly #unitsPerMs: number;
   /**
-   * The time at `#readAtNs` is `#baseTime + #elapsedUnits`. The two fields are separate, so that rounding doesn't lose
-   * small additions.
+   * The time at `#readAtNs` is `#baseTime + #elapsedUnits`. In a single field, rounding would lose small increments.
    */
   #baseTime = 0;
   #elapsedUnits = 0;
@@ -78,7 +76,7 @@ export class SlewedClock {
     return this.time() / this.#unitsPerMs;
   }
 
-  /** The minimum time until the clock reaches this value, in ns. */
+  /** Returns the minimum time until the clock reaches `timestamp`, in ns. */
   nsUntil(timestamp: number): number {
     return ((timestamp - this.time()) / this.#unitsPerMs) * NS_PER_MS;
   }
@@ -89,7 +87,7 @@ export class SlewedClock {
     this.#loggedTime = Math.max(this.#loggedTime, timestamp);
   }
 
-  /** The latest time that `advanceTo` received; 0 if the cluster is new. */
+  /** The latest timestamp that was passed to `advanceTo`, in ms; 0 if the cluster is new. */
   get loggedMs(): number {
     return this.#loggedTime / this.#unitsPerMs;
   }
@@ -108,19 +106,19 @@ export class SlewedClock {
   }
 }
 
-/** A member's information about one wall clock. */
+/** The latest reading of one member's wall clock. */
 interface ClockReading {
-  /** The wall clock minus this member's monotonic clock. */
+  /** The wall clock's time minus the time of this member's monotonic clock. */
   offsetMs: number;
   atMs: number;
   skewedSinceMs: number | undefined;
   isReported: boolean;
 }
 
-/** A clock that was newly found to be skewed, or correct again. */
+/** Reports that a member's wall clock has become skewed, or is correct again. */
 export interface ClockFinding {
   readonly memberId: number;
-  /** The time of that clock minus cluster time. */
+  /** The time of that member's wall clock minus cluster time. */
   readonly offsetMs: number;
   readonly isWrong: boolean;
 }
@@ -152,7 +150,7 @@ export class WallClocks {
     }
   }
 
-  /** Records a reading of a member's wall clock. Network delay can only make cluster time late, never early. */
+  /** Records a reading of a member's wall clock. Network delay can make cluster time lag, but never run ahead. */
   onReading(memberId: number, wallMs: number, nowMs: number): void {
     const offsetMs = wallMs - nowMs;
     const reading = this.#readings.get(memberId);
@@ -231,7 +229,10 @@ export class WallClocks {
     return offsets;
   }
 
-  /** Updates `#stableOffsetMs` from the local clock. Small forward steps are limited to `MAX_DRIFT_RATE`. */
+  /**
+   * Updates `#stableOffsetMs` from the local wall clock. Small forward jumps are applied gradually, at
+   * `MAX_DRIFT_RATE`.
+   */
   #onOwnOffset(offsetMs: number, nowMs: number): void {
     const isStep = offsetMs - this.#stableOffsetMs >= MAX_SKEW_MS / 2;
     const driftMs = isStep ? 0 : MAX_DRIFT_RATE * (nowMs - this.#ownReadAtMs);

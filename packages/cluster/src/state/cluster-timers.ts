@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Timers and the log. The leader appends an entry for each timer that expires; with that entry the timer is removed on
- * all members. If the entry is never committed, the timer is restored.
+ * Replicates timer expiry through the log. The leader appends an entry for each timer that expires, and that entry
+ * removes the timer on all members. If the entry is never committed, the timer is restored.
  */
 import { compareTimers, type Timer, TimerHeap } from './timer-heap.ts';
 
 interface UncommittedExpiry extends Expiry {
-  /** The timer to restore if the entry is lost. */
+  /** The timer to restore if its expiry entry is never committed. */
   timer: Timer | undefined;
 }
 
 export class ClusterTimers {
   readonly expiries: Expiries;
   readonly #heap = new TimerHeap();
-  /** Keyed by timer id, oldest first. */
+  /** The expiry entries that this leader has appended but not committed yet, by timer id, oldest first. */
   readonly #uncommittedExpiries = new Map<bigint, UncommittedExpiry[]>();
   /**
-   * The TimerEvents that were read before the local service scheduled their timers, by timer id. Used only for Java
+   * By timer id, the number of TimerEvents that were read before the local service scheduled the timer. Only for Java
    * services.
    */
   readonly #expiredEarly = new Map<bigint, number>();
@@ -145,8 +145,8 @@ export interface Expiry {
 }
 
 /**
- * Whether a TimerEvent ends a timer with the same id that was scheduled at `scheduledPosition`. Timestamps are rounded
- * to a `number`, so the deadline is rounded in the same way.
+ * Whether a TimerEvent expires the timer with the same id that was scheduled at `scheduledPosition`. The event's
+ * timestamp was rounded to a `number`, so the deadline is rounded too.
  */
 function expiresTimer(expiry: Expiry, { deadline }: Timer, scheduledPosition = -1): boolean {
   return scheduledPosition < expiry.logPosition && Number(deadline) <= expiry.timestamp;

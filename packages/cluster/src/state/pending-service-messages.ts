@@ -3,8 +3,8 @@
  * Messages that one service sends to the cluster. The service runs on every member, so each member gets every message;
  * the leader appends its own copy to the log, and the others drop theirs when they read it.
  *
- * Messages are numbered on each member by counting. That only works if the service does exactly the same everywhere;
- * `missingCount` shows if it did not.
+ * Each member numbers the messages by counting them. That works only if the service sends the same messages on all
+ * members. `missingCount` shows whether it sent fewer on this member.
  *
  * @source aeron-cluster/PendingServiceMessageTracker
  */
@@ -52,8 +52,8 @@ export class PendingServiceMessages {
   }
 
   /**
-   * The number of logged messages that the local service has not sent. If it is above 0 after the service has caught
-   * up, the service has diverged.
+   * The number of messages in the log that the local service has not sent. If it is above 0 after the service has
+   * caught up, the service has diverged.
    */
   get missingCount(): number {
     return Math.max(0, Number(this.#loggedId + 1n - this.#nextId));
@@ -64,7 +64,7 @@ export class PendingServiceMessages {
     return Number(BigInt.asUintN(Number(SERVICE_ID_SHIFT), this.#loggedId));
   }
 
-  /** Continues the count as if the service had sent the missing messages. */
+  /** Advances the next message id as if the local service had sent the missing messages. */
   skipMissing(): void {
     this.#nextId += BigInt(this.missingCount);
   }
@@ -118,7 +118,10 @@ export class PendingServiceMessages {
     this.#queue.splice(0, count === -1 ? this.#queue.length : count);
   }
 
-  /** Like `onLogged`, but by position, for a former leader that read only the last fragments of its own entry. */
+  /**
+   * Like `onLogged`, but finds the message by its end position. A former leader needs it if it reads only the last
+   * fragments of an entry that it appended itself.
+   */
   onRemainingLogged(logPosition: number): void {
     const [first] = this.#queue;
     if (first?.logPosition === logPosition) {

@@ -14,7 +14,10 @@ export class ReplicatedState {
   readonly timers: ClusterTimers;
   /** Indexed by service id. */
   readonly serviceMessages: readonly PendingServiceMessages[];
-  /** The application versions in the log since the last check of service messages. Diagnostic, so not in snapshots. */
+  /**
+   * The application versions seen in the log since `repairServiceMessages` last ran. Only for diagnostics, so not in
+   * snapshots.
+   */
   readonly logVersions: number[] = [];
 
   constructor(config: ConsensusModuleConfig) {
@@ -46,7 +49,7 @@ export class ReplicatedState {
 
   /**
    * Rolls back the entries that were appended after `commitPosition`.
-   * @returns the sessions that those entries had opened, which are gone now.
+   * @returns the sessions that were removed because those entries had opened them.
    */
   rollBack(commitPosition: number): readonly SessionRecord[] {
     this.timers.rollBack(commitPosition);

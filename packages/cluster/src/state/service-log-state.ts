@@ -8,7 +8,7 @@ export const CLUSTER_ROLES = ['FOLLOWER', 'CANDIDATE', 'LEADER'] as const;
 /** One of {@link CLUSTER_ROLES}. */
 export type ClusterRole = (typeof CLUSTER_ROLES)[number];
 
-/** This member and the voters, in the formats of the settings. */
+/** This member's id and endpoints, and the list of voters. The strings have the same format as in the settings. */
 export interface AnnouncedMembers {
   readonly memberId: number;
   readonly endpoints: string;
@@ -17,7 +17,7 @@ export interface AnnouncedMembers {
 
 /** The state of the log as of the entry that the service is handling. */
 export interface ServiceLogState {
-  /** -1 until the node has joined the cluster. */
+  /** This member's id, or -1 until the node has joined the cluster. */
   memberId: number;
   incarnationId?: string | undefined;
   /** The members, as the consensus module last reported them. A Java module does not report them. */

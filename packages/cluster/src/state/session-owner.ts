@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the fields of a session indicate about its client: who owns it, whether it is a reader, and which session it
+ * Derives from a session's fields who owns it, whether it is a read-only standby session, and which session it
  * replaces.
  */
 import { ChannelUri, type Identity, keyNameOf, NULL_VALUE, parseIdentity } from '@aeron/codecs/internal';
@@ -14,18 +14,20 @@ export interface SessionIdentity {
   readonly responseChannel: string;
   /** The end position of the log entry that opened the session. */
   readonly openedLogPosition: number;
-  /** The client's principal. Unknown for a session from a snapshot, which has no field for it. */
+  /**
+   * The client's principal. Undefined for a session that was loaded from a snapshot, because snapshots don't store it.
+   */
   readonly encodedPrincipal?: Uint8Array;
 }
 
-/** The principal by which an authenticator gives a session the permissions of a member. */
+/** An authenticator returns this principal to give a session the permissions of a member. */
 export const MEMBER_PRINCIPAL = 'member';
 
 // A new leader has two proofs of who owns a session (docs/internals/transport.md#keys-and-identities). Both use fields
 // that also exist in the log and the snapshots of Java Aeron.
 //
 // The first proof is a secret: the correlation id of the request that opened the session. This implementation's client
-// chooses this id at random, from a range that counters do not reach. It resends the id in a `ChallengeResponse` to
+// chooses the id at random, from a range that sequential ids never reach. It resends the id in a `ChallengeResponse` to
 // each new leader.
 //
 // The second proof is the client's identity, which the leader writes into the response channel. The identity is a proof
@@ -41,8 +43,8 @@ const KEYLESS_PARAMETER = 'keyless';
 
 /**
  * Returns a correlation id with 51 random bits.
- * @param mayBlock whether the client runs in an event loop that may block. The flag is stored in the lowest bit of the
- * id, so that each later leader knows it too.
+ * @param mayBlock whether the client runs in an event loop that the application may block. The flag is stored in the
+ *   lowest bit of the id, so that each later leader knows it too.
  */
 export function newSessionSecret(host: { randomInt32(): number }, mayBlock = false): number {
   const high = host.randomInt32() >>> HIGH_SHIFT;
@@ -50,8 +52,8 @@ export function newSessionSecret(host: { randomInt32(): number }, mayBlock = fal
 }
 
 /**
- * Whether the client runs in an event loop, which may block. Such a client has its own ingress stream, whose heartbeats
- * show that the client is still alive (docs/internals/typed-services.md#consumers).
+ * Whether the client runs in an event loop that the application may block. Such a client has a dedicated ingress
+ * stream, whose heartbeats show that the client is still alive (docs/internals/typed-services.md#consumers).
  */
 export function mayBlock(correlationId: number | bigint): boolean {
   return isSessionSecret(correlationId) && correlationId % 2 === 1;
@@ -69,8 +71,8 @@ export function withOwner(responseChannel: string, owner: Identity): string {
 }
 
 /**
- * Marks the channel of a client without a security key. The channel is written to the log, so that replays don't depend
- * on local keys.
+ * Marks the channel of a client without a security key. The mark is stored in the log, so that the result of a replay
+ * does not depend on the local keys.
  */
 export function markKeyless(responseChannel: string): string {
   const uri = ChannelUri.parse(responseChannel);
@@ -85,7 +87,10 @@ export function isKeyless({ responseChannel }: { readonly responseChannel: strin
   );
 }
 
-/** Returns the owner in a response channel; undefined if the leader was Java, or the client is local and keyless. */
+/**
+ * Returns the owner that a response channel names. Undefined if the leader ran Java Aeron, or the client is local and
+ * has no key.
+ */
 export function ownerOf(responseChannel: string): Identity | undefined {
   const hasOwner = responseChannel.includes(`${OWNER_PARAMETER}=`);
   return hasOwner ? parseIdentity(ChannelUri.parse(responseChannel).get(OWNER_PARAMETER)) : undefined;
@@ -126,11 +131,13 @@ export function mayContinue(
   );
 }
 
-// A relayed session has no separate streams. Its channel names the session of its gateway. See
+// The channel parameter that names the gateway's session. A relayed session has it instead of separate streams. See
 // docs/internals/typed-services.md#the-gateway.
 
 export const GATEWAY_PARAMETER = 'relayed-by';
-/** The prefix of a relayed session's channel. It must be valid and cheap, because a Java member publishes on it. */
+/**
+ * The prefix of a relayed session's channel. A Java member opens a publication on it, so it must be valid and small.
+ */
 const RELAYED_PREFIX = `aeron:ipc?term-length=64k|${GATEWAY_PARAMETER}=`;
 
 export function relayedChannel(gatewayId: number, caller: string): string {
@@ -153,8 +160,8 @@ export function gatewayIdOf({ responseChannel }: { readonly responseChannel: str
 // A reader is a client that has its session with a standby. That session is not in the log. See
 // docs/internals/consensus.md#queries.
 //
-// The client requests a reader session in the free text of its connect request. It can tell from the session id whether
-// it got a reader session.
+// The client requests a reader session in the `clientInfo` string of its connect request. It can tell from the session
+// id whether it got a reader session.
 
 /** The ids of reader sessions start here. The ids of sessions in the log count from 1, and never get this high. */
 const FIRST_READER_ID = 2 ** 52;
@@ -174,14 +181,15 @@ export function isReaderId(clusterSessionId: number): boolean {
 }
 
 /**
- * Returns a standby's first reader id. It is random, because readers of different standbys or runs may share a stream.
+ * Returns a standby's first reader session id. It is random to avoid clashes with the readers of other standbys or
+ * earlier runs, which may share a stream.
  */
 export function firstReaderId(host: { randomInt32(): number }): number {
   return FIRST_READER_ID + (host.randomInt32() >>> 0) * ID_SPACING;
 }
 
-// The information that client and leader exchange when a client reconnects. Both put it into free text that Java Aeron
-// only displays.
+// The information that client and leader exchange when a client reconnects. Both put it into string fields that Java
+// Aeron displays but does not parse.
 //
 // The client names its old session, and the leader closes that session immediately. Otherwise dead sessions would count
 // against the session limit until they time out. The client also names the incarnation that it knows, and a member of

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The sessions of the clients, as the log has them: an entry opens a session, and an entry closes it. The leader uses a
+ * The client sessions according to the log. One log entry opens a session, and another closes it. The leader uses a
  * session from the moment that its entry is appended, and rolls that back if the entry is never committed.
  *
  * Times are in milliseconds of a monotonic clock: a step of the wall clock must not close sessions.
@@ -13,7 +13,7 @@ const MAX_FORMER_SESSIONS = 1000;
 export type SessionCloseReason = 'CLIENT_ACTION' | 'SERVICE_ACTION' | 'TIMEOUT';
 
 export interface SessionRecord extends SessionIdentity {
-  /** Set while the session waits for the entry that closes it. */
+  /** Set when the session is marked to be closed, until the log entry that closes it is appended or read. */
   readonly closeReason: SessionCloseReason | undefined;
   readonly lastActivityMs: number;
 }
@@ -42,7 +42,9 @@ interface ClosedSession {
 export class SessionTable {
   readonly #limits: ClientSessionLimits;
   readonly #sessions = new Map<number, MutableSession>();
-  /** The sessions that no gateway relays. Only these count for the session limit, because only they have streams. */
+  /**
+   * The sessions that are not relayed by a gateway. Only these have streams, so only these count for the session limit.
+   */
   readonly #direct = new Map<number, MutableSession>();
   /** The sessions that were closed by entries that may not be committed yet. */
   #closed: ClosedSession[] = [];
@@ -51,7 +53,7 @@ export class SessionTable {
   #nextId = 1;
   /** The next session id according to the committed log, ignoring rejected requests and uncommitted sessions. */
   #committedNextId = 1;
-  /** The open sessions whose entries may not be committed yet. A commit checks only these. */
+  /** The sessions whose opening log entry may not be committed yet. `onCommit` checks only these. */
   readonly #uncommittedSessions = new Set<MutableSession>();
   #stateChangeMs = Number.NEGATIVE_INFINITY;
 
@@ -59,7 +61,7 @@ export class SessionTable {
     this.#limits = limits;
   }
 
-  /** The number of sessions that have their own streams. */
+  /** The number of sessions, excluding those that a gateway relays. */
   get size(): number {
     return this.#direct.size;
   }
@@ -72,7 +74,7 @@ export class SessionTable {
     return this.#sessions.get(clusterSessionId);
   }
 
-  /** The sessions that have their own streams. */
+  /** Iterates over the sessions, excluding those that a gateway relays. */
   [Symbol.iterator](): Iterator<SessionRecord> {
     return this.#direct.values();
   }
@@ -178,8 +180,8 @@ export class SessionTable {
   }
 
   /**
-   * Extends the session timeouts by the time that the module was inactive. Restarting them instead would keep dead
-   * sessions open indefinitely in a cluster with frequent snapshots.
+   * Extends the session timeouts by the time for which the consensus module was not ACTIVE. Restarting the timeouts
+   * instead would keep dead sessions open indefinitely in a cluster with frequent snapshots.
    */
   onModuleStateChange(nowMs: number, wasActive: boolean): void {
     for (const session of wasActive ? [] : this.#sessions.values()) {
@@ -225,7 +227,7 @@ export class SessionTable {
   /**
    * Rolls back the entries after `commitPosition`. The leadership has ended, so those entries may never be committed.
    *
-   * @returns the sessions that are gone, because such entries had opened them. Their clients should be notified.
+   * @returns the sessions that were removed because those entries had opened them. Their clients should be notified.
    */
   rollBack(commitPosition: number): readonly SessionRecord[] {
     this.onCommit(commitPosition);
@@ -248,8 +250,8 @@ export class SessionTable {
     this.onCommit(logPosition);
     const sessions = [...this.#sessions.values()]
       .sort((left, right) => left.clusterSessionId - right.clusterSessionId)
-      // Keeps the close reason only if a service closed the session. Only the leader knows of timeouts, and snapshots
-      // must be equal on all members.
+      // Keep the close reason only if a service closed the session. Only the leader knows the other reasons, and
+      // snapshots must be equal on all members.
       .map((session) => ({
         ...session,
         lastActivityMs: NULL_VALUE,
@@ -261,8 +263,8 @@ export class SessionTable {
   /**
    * Loads the sessions of a snapshot.
    *
-   * @param logPosition the position of the snapshot. If the log started over, this is lower than the positions at which
-   * the sessions were opened. The sessions count as committed nevertheless.
+   * @param logPosition the position of the snapshot. If a new log was seeded from the snapshot, this position is lower
+   *   than those at which the sessions were opened. The sessions still count as committed.
    */
   load({ nextSessionId, sessions }: ClientSessionsSnapshot, nowMs: number, logPosition = Infinity): void {
     this.#nextId = nextSessionId;

@@ -11,9 +11,9 @@ import {
 import { type ClusterTime, UNITS_PER_MS } from './cluster-clock.ts';
 
 /**
- * Your own source of cluster time, such as a precise hardware clock, or a clock that a test advances. The leader's
- * clock alone supplies the timestamps of entries, and drives timer expiry. Cluster time never goes backwards: it pauses
- * while the clock is behind. Timeouts of sessions and elections do not use it.
+ * Your own source of cluster time, such as a precise hardware clock, or a clock that a test advances. Only the leader's
+ * clock is used. It supplies the timestamps of log entries, and drives timer expiry. If the clock goes backwards,
+ * cluster time stops until the clock has caught up. Session and election timeouts do not use this clock.
  *
  * @source aeron-cluster/ClusterClock
  */

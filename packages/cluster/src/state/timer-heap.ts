@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The timers of the services, in cluster time. All members keep them; only the leader expires them. They are in a
- * binary heap, which is exact, and whose cost grows with the logarithm of their number.
+ * The timers of the services, in cluster time. All members keep them; only the leader expires them. They are stored in
+ * a binary heap, so deadlines are exact and each operation is O(log n).
  *
  * @source aeron-cluster/PriorityHeapTimerService
  */
 
-/** Ids and deadlines are chosen by the services and use all 64 bits. */
+/** A timer. The service chooses its id and deadline, which may use all 64 bits. */
 export interface Timer {
   readonly correlationId: bigint;
   readonly deadline: bigint;
@@ -22,7 +22,7 @@ export const TIMER_POLL_LIMIT = 20;
 const STALE_MIN = 64;
 
 export class TimerHeap {
-  /** Also holds timers that were cancelled or moved. Only those in `#byId` are current. */
+  /** The heap also holds cancelled and rescheduled timers. Only the timers in `#byId` are valid. */
   #heap: Timer[] = [];
   readonly #byId = new Map<bigint, Timer>();
 
@@ -54,7 +54,7 @@ export class TimerHeap {
     return this.#byId.delete(correlationId);
   }
 
-  /** Passes the timers whose deadline is not after `now` to the handler, the earliest first. @returns their number. */
+  /** Passes each timer that is due at `now` to the handler, earliest first. @returns the number of expired timers. */
   poll(now: number, onExpired: TimerHandler): number {
     let count = 0;
     for (let first = this.#heap[0]; first !== undefined && count < TIMER_POLL_LIMIT; first = this.#heap[0]) {

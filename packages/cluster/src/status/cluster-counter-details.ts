@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Label and key of each counter. Tools of both implementations find a counter by them. */
+/** The label and key of each counter. This project's tools and Java Aeron's use them to find a counter. */
 
 import { CLUSTER_COUNTERS, type ClusterCounterName } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
@@ -17,7 +17,7 @@ export interface ClusterCounterDetails {
  * @source aeron-cluster/RecoveryState
  */
 export interface RecoveryInfo {
-  /** -1 without a snapshot. */
+  /** The leadership term of the snapshot, or -1 if there is no snapshot. */
   readonly leadershipTermId: number;
   readonly logPosition: number;
   /** Cluster time of the snapshot. */
@@ -57,7 +57,7 @@ export function clusterCounter(
   };
 }
 
-/** A counter of one service of a member. @param text as in `clusterCounter`. */
+/** Returns the details of a service's counter. @param text replaces the default label from `CLUSTER_COUNTERS`. */
 export function serviceCounter(
   name: ClusterCounterName,
   clusterId: number,
@@ -118,7 +118,7 @@ export function readClusterCounter<T>(
   return found.sort((a, b) => b.registrationId - a.registrationId)[0]?.result;
 }
 
-/** Finds the newest counter of a kind, to read or to set. */
+/** Finds the newest counter with this name, and returns a handle that can read and set it. */
 export function findClusterCounter(
   counters: CountersReader,
   name: ClusterCounterName,
@@ -128,7 +128,7 @@ export function findClusterCounter(
   return reference && new GuardedCounter(counters, reference);
 }
 
-/** @returns undefined unless a consensus module is starting. */
+/** Reads the recovery counter. @returns undefined unless a consensus module is starting. */
 export function readRecoveryInfo(counters: CountersReader, clusterId: number): RecoveryInfo | undefined {
   const copyKey = (id: number): AtomicBuffer => new AtomicBuffer(new Uint8Array(counters.getCounterKey(id).bytes));
   const key = readClusterCounter(counters, 'RECOVERY_STATE', clusterId, copyKey);

@@ -16,8 +16,7 @@ import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts
 import { clusterCounter, findClusterCounter, serviceCounter } from './cluster-counter-details.ts';
 import { PauseMonitor } from './pause-monitor.ts';
 
-// The counters by which a member reports its status, and by which operators control it. They belong to its Aeron
-// client.
+// The counters through which a member reports its status, and operators control it. Its Aeron client owns them.
 
 export interface ModuleCounters {
   readonly limits: LimitCounters<'module'>;
@@ -31,7 +30,7 @@ export interface ModuleCounters {
   readonly commitPosition: Counter;
   readonly snapshotCount: Counter;
   readonly failedSnapshots: Counter;
-  /** Only if the member accepts standby snapshots. */
+  /** The number of standby snapshots. The counter exists only if the member accepts them. */
   readonly standbySnapshots?: Counter;
   readonly electionState: Counter;
   readonly electionCount: Counter;
@@ -58,7 +57,7 @@ export interface ModuleCounters {
   readonly snapshotDurationThresholdExceeded: Counter;
 }
 
-/** Timeout for a killed module's counters to disappear. It exceeds the driver's default client liveness timeout. */
+/** How long to wait for a killed module's counters to disappear. It exceeds the default client liveness timeout. */
 const STALE_COUNTER_LIMIT_NS = 15e9;
 
 const NAMES = {

@@ -14,13 +14,13 @@ import {
   withFields,
 } from '@aeron/core/internal';
 
-/** Interval between samples of the thread's CPU times. A pause's breakdown can include this much earlier time. */
+/** The interval between samples of the thread's CPU times. A pause's breakdown can include this much time before it. */
 const SAMPLE_INTERVAL_NS = 20 * NS_PER_MS;
 /** Delay before a pause is reported, because Node reports a garbage collection only in a later event loop iteration. */
 const REPORT_DELAY_NS = 100 * NS_PER_MS;
 /** A pause of this length is logged individually. Shorter ones are summarised once per reporting period. */
 const LONG_PAUSE_NS = 1e9;
-/** The threshold for individual logging during the reporting period after a long pause. */
+/** Replaces `LONG_PAUSE_NS` for one reporting period after a long pause, to limit the number of log lines. */
 const REPEATED_LONG_PAUSE_NS = 5e9;
 const PERIOD_NS = 60e9;
 /** A cause is named only if it took at least this fraction of the pause. */
@@ -64,7 +64,7 @@ export function describePauseCauses({ durationNs, gcNs, syncingNs, scheduler, wo
     parts.push(
       ['it waited for a CPU for', runnableNs],
       ['other code in its thread ran for', runningNs - namedNs],
-      ['it was stopped, or blocked in a system call, for', restNs],
+      ['it was suspended or blocked in a system call for', restNs],
     );
   }
   const causes = parts.filter(([, partNs]) => partNs >= MIN_FRACTION * durationNs).sort(([, a], [, b]) => b - a);
@@ -73,7 +73,7 @@ export function describePauseCauses({ durationNs, gcNs, syncingNs, scheduler, wo
 }
 
 interface PauseMonitorDependencies {
-  /** The prefix of each line, such as `member 0`. */
+  /** The prefix of each log line, such as `member 0`. */
   readonly subject: string;
   readonly counter: Pick<Counter, 'increment' | 'isClosed'>;
   readonly platform: Pick<Platform, 'clock' | 'host'>;
@@ -94,12 +94,12 @@ export class PauseMonitor {
   takeWork: (() => TimedWork | undefined) | undefined;
   readonly #dependencies: PauseMonitorDependencies;
   readonly #stalls: Stall[] = [];
-  /** Undefined until the first `poll`, and in a simulation. */
+  /** Measures the thread's CPU and GC times. Undefined until the first `poll`, and in a simulation. */
   #watch: ThreadWatch | undefined;
   #sample: ThreadTimes | undefined;
   /**
-   * The previous sample. It is retained if `#sample` was taken late, because `#sample` may then already include a stall
-   * that has not been detected yet.
+   * The previous sample. It is kept if `#sample` was taken late, because a late sample may already include a stall that
+   * is not detected yet.
    */
   #earlierSample: ThreadTimes | undefined;
   #isWatching = false;
@@ -180,7 +180,7 @@ export class PauseMonitor {
     this.#watch?.close();
   }
 
-  /** Returns the time since the last call for which the process was suspended, which `nanoTime` excludes. */
+  /** Returns how long the process was suspended since the last call. `nanoTime` does not count that time. */
   #takeExcludedNs(): number {
     const { clock } = this.#dependencies.platform;
     const newNs = Math.max(0, elapsedNs(clock) - clock.nanoTime() - this.#excludedNs);

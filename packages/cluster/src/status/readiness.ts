@@ -19,14 +19,14 @@ import { CLUSTER_KEY, findClusterCounter } from './cluster-counter-details.ts';
 /** A wait that is normal during startup or shutdown becomes a warning after this long. */
 export const EXPECTED_WAIT_MS = 60_000;
 
-/** The subject of problems with elections and with the progress of the log. */
+/** The subject (key) under which problems with elections and log progress are reported. */
 export const CONSENSUS_SUBJECT = 'consensus';
 
 /** `WAITING` is for a step that may legitimately take any time, such as a replay. It never becomes a warning. */
 export type ProblemCode = AeronErrorCode | 'WAITING';
 
 /**
- * Codes that can be a consequence of other problems, including earlier ones in this list. The label lists them last.
+ * Codes that can result from other problems, including codes earlier in this list. The counter label lists them last.
  */
 const SECONDARY_CODES: readonly ProblemCode[] = [
   'REPAIR_NEEDED',
@@ -36,7 +36,7 @@ const SECONDARY_CODES: readonly ProblemCode[] = [
   'NO_LEADER',
   'WAITING',
 ];
-/** A reason that would be truncated to fewer characters is omitted from the label. */
+/** A problem is omitted from the label if its text would be truncated to fewer characters than this. */
 const MIN_TEXT_LENGTH = 40;
 
 interface OpenProblem {
@@ -44,7 +44,7 @@ interface OpenProblem {
   readonly text: string;
   readonly isWarned: boolean;
   readonly elapsedMs: () => number;
-  /** For each code that the subject had, a callback that logs its resolution. */
+  /** For each problem code that was reported for this subject, a callback that logs the resolution. */
   readonly resolutionLoggers: Map<ProblemCode, () => void>;
 }
 
@@ -61,12 +61,12 @@ export class Readiness {
   }
 
   /**
-   * Reports a problem. The member is not ready until `clear` is called for the same subject. Each new reason is
-   * logged, so a reason should not contain values that change.
+   * Reports a problem. The member is not ready until `clear` is called for the same subject. Each change of `text` is
+   * logged, so it should not contain values that change often.
    *
    * @param text completes "not ready, because …".
    * @param isExpected whether a healthy startup or shutdown explains the problem. If so, the problem becomes a warning
-   * only when a later call finds that it persists.
+   *   only when a later call finds that it persists.
    */
   report(subject: string, code: ProblemCode, text: MessageText, isExpected = false): void {
     const logger = this.#logger;
@@ -77,8 +77,8 @@ export class Readiness {
       elapsedMs: logger.startTimer(),
       resolutionLoggers: new Map(),
     };
-    // `isExpected` counts only the first time that a problem code is reported, because the signs of a startup or
-    // shutdown vanish before the wait ends.
+    // Use `isExpected` only when a code is first reported. Later calls may no longer detect the startup or shutdown,
+    // although the wait for it continues.
     const isWarned =
       code !== 'WAITING' &&
       (problem.isWarned ||
@@ -109,7 +109,7 @@ export class Readiness {
     return this.#problems.size > 0 && [...this.#problems.values()].some(({ code }) => code !== 'WAITING');
   }
 
-  /** Moves a problem to another subject, which must then clear it. No-op if `from` has no problem. */
+  /** Moves a problem to another subject, under which it must be cleared later. No-op if `from` has no problem. */
   transfer(from: string, to: string): void {
     const problem = this.#problems.get(from);
     if (problem !== undefined) {
@@ -126,7 +126,10 @@ export class Readiness {
     }
   }
 
-  /** Like `clear`, for a problem that persists while the member serves. @returns callbacks that log its resolution. */
+  /**
+   * Like `clear`, for a problem that persists but no longer blocks readiness. @returns callbacks that log its
+   * resolution.
+   */
   remove(subject: string): (() => void)[] {
     const problem = this.#problems.get(subject);
     if (this.#problems.delete(subject)) {
@@ -155,7 +158,7 @@ export class Readiness {
   }
 }
 
-/** The reasons that the module and the services of a member have reported. */
+/** Returns the reasons for not being ready that a member's consensus module and services have reported. */
 export function readProblems(counters: CountersReader, clusterId: number): string[] {
   return readCounters(counters, CLUSTER_COUNTERS.PROBLEMS.typeId, (id) =>
     counters.getCounterKey(id).getInt32(CLUSTER_KEY.clusterId) === clusterId && counters.getCounterValue(id) > 0

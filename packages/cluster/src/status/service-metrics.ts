@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The metrics that a service can publish as counters. The health endpoint of its node exports them. */
+/** The metrics that a service can publish as counters. The node's health endpoint exports these metrics. */
 
 /**
- * The type id of the counters that hold a service's metrics. The label of such a counter is a sample in the text format
- * of Prometheus, without the prefix and the value.
+ * The type id of the counters that hold a service's metrics. Each counter's label is a sample line in the Prometheus
+ * text format, without the metric name prefix and without the value.
  */
 export const SERVICE_METRIC_TYPE_ID = 10_030;
 
@@ -18,7 +18,7 @@ export const SERVICE_METRICS = {
   ],
   consumer_lag_messages: [
     'gauge',
-    "Messages that a named consumer has not acknowledged. Reported for at most 100 consumers, choosing each owner's consumers with the largest lag.",
+    'Messages that a named consumer has not acknowledged. Reported for at most 100 consumers in total. For each owner, consumers with dead letters are chosen first, then those with the largest lag.',
   ],
   consumer_lag_seconds: ['gauge', "Age of a consumer's oldest unacknowledged message, in seconds."],
   consumer_overdue_seconds: [
@@ -28,7 +28,7 @@ export const SERVICE_METRICS = {
   consumer_retrying_messages: ['gauge', 'Messages of a consumer that are waiting for a retry.'],
   consumer_delayed_messages: [
     'gauge',
-    'Messages of a consumer that are waiting for their scheduled delivery time. Only messages that its workers have already reached in the topic count.',
+    'Messages of a consumer that are waiting for their scheduled delivery time. Excludes messages that the workers have not yet reached in the topic.',
   ],
   consumer_done_messages: [
     'gauge',
@@ -36,7 +36,7 @@ export const SERVICE_METRICS = {
   ],
   consumer_instances: [
     'gauge',
-    'Connected workers of a consumer. For an exclusive consumer, 1 while an instance holds the consumer.',
+    'Connected workers of a consumer. For an exclusive consumer, the value is 1 while it has an active instance.',
   ],
   consumer_dead_letters: [
     'gauge',
@@ -44,7 +44,7 @@ export const SERVICE_METRICS = {
   ],
   topic_messages_total: [
     'counter',
-    "Messages published to a topic. Reported for at most 100 topics, choosing each owner's largest topics.",
+    'Messages published to a topic. Reported for at most 100 topics in total. For each owner, the largest topics are chosen first.',
   ],
   topic_bytes: ['gauge', "Disk space used by a topic's files on this member, in bytes."],
   rows: ['gauge', 'Number of rows in a table.'],

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The consensus rules of member 0, and the messages with which a test simulates the other members. */
+/** A test harness that runs the consensus rules of member 0, and builders for the messages of the other members. */
 import { type Configuration, initialConfiguration, type MemberRole } from '../consensus/configuration.ts';
 import { type ConsensusView, createConsensusRules } from '../consensus/consensus-rules.ts';
 import type { Effect } from '../consensus/effects.ts';
@@ -34,7 +34,7 @@ export const SETTINGS: ConsensusSettings = {
   liveLogWindow: 1024,
   random: () => 0,
 };
-/** The log has the terms 0 and 2, and all of it is committed. */
+/** The default recovered state: a fully committed log with the leadership terms 0 and 2. */
 export const RECOVERED: RecoveredState = {
   candidateTermId: 2,
   terms: [
@@ -45,7 +45,9 @@ export const RECOVERED: RecoveredState = {
   commitPosition: LOG_POSITION,
 };
 
-/** Executes log operations immediately, and records the messages that the member sends. */
+/**
+ * Runs one member's consensus rules. Completes its log operations immediately, and records the messages that it sends.
+ */
 export class MemberHarness {
   readonly rules: ConsensusView;
   readonly effects: Effect[] = [];
@@ -97,7 +99,10 @@ export class MemberHarness {
     return responses.some((response) => response.type === 'Vote' && response.vote);
   }
 
-  /** Makes all other voters report the same log as this member, so that it becomes a candidate if allowed. */
+  /**
+   * Makes all other voters report the same log as this member, so that this member becomes a candidate if it is
+   * eligible.
+   */
   campaign(protocolVersion = OWN_VERSION): this {
     for (const followerMemberId of this.rules.voters.otherIds) {
       this.step(canvass({ followerMemberId, protocolVersion }));
@@ -105,7 +110,7 @@ export class MemberHarness {
     return this.tick().tick();
   }
 
-  /** All other voters elect this member for term 3. */
+  /** Makes all other voters elect this member for term 3. */
   winElection(protocolVersion = OWN_VERSION): this {
     for (const followerMemberId of this.campaign(protocolVersion).rules.voters.otherIds) {
       this.step(vote({ followerMemberId }));
@@ -113,7 +118,7 @@ export class MemberHarness {
     return this;
   }
 
-  /** The member wins term 3, and all other voters join its log. */
+  /** Makes this member the leader of term 3, with all other voters as its followers. */
   lead(): this {
     for (const followerMemberId of this.winElection().rules.voters.otherIds) {
       this.step(appendPosition(followerMemberId, LOG_POSITION));
@@ -121,7 +126,7 @@ export class MemberHarness {
     return this.tick();
   }
 
-  /** The member joins the log of member 1 in term 3. */
+  /** Makes this member a follower of member 1 in term 3. */
   follow(): this {
     return this.step(newLeadershipTerm).step({ type: 'logJoined' });
   }
@@ -197,7 +202,10 @@ export function commitPosition(logPosition: number, leadershipTermId = 3, leader
   return { type: 'CommitPosition', leadershipTermId, logPosition, leaderMemberId };
 }
 
-/** Returns member 1's announcement of a term that follows term 2 at `position`, with nothing committed. */
+/**
+ * Returns member 1's NewLeadershipTerm message for `termId`, which follows term 2 at `position`. Its commit position is
+ * 0.
+ */
 export function leaderOf(termId: number, position = LOG_POSITION): NewLeadershipTerm {
   return {
     ...newLeadershipTerm,
@@ -210,7 +218,7 @@ export function leaderOf(termId: number, position = LOG_POSITION): NewLeadership
   };
 }
 
-/** The initial members, as they are stored in term 2. The voters have the lowest ids. */
+/** Returns an initial member configuration, as stored in term 2. The voters have the lowest ids. */
 export function configurationOf(voterCount: number, ...otherRoles: MemberRole[]): Configuration {
   const members = [...Array<MemberRole>(voterCount).fill('voter'), ...otherRoles].map((role, id) => ({ id, role }));
   return { ...initialConfiguration(members), termId: 2 };

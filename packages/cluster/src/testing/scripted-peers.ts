@@ -46,7 +46,7 @@ const NO_SNAPSHOT: RecoveryInfo = {
 
 export class ScriptedModule {
   readonly acks: ServiceAckFields[] = [];
-  /** Everything else that the service has sent, as text. */
+  /** The service's messages other than acknowledgements, as strings. */
   readonly requests: string[] = [];
   /** Whether this module reads what the service sends. */
   isReading = true;
@@ -113,13 +113,13 @@ export class ScriptedModule {
     return this.#log?.publication.position ?? 0;
   }
 
-  /** Waits for the next acknowledgement. */
+  /** Waits for the service's acknowledgement with this id. */
   async awaitAck(ackId: number): Promise<ServiceAckFields> {
     await this.until(() => this.acks.length > ackId);
     return this.acks[ackId] as ServiceAckFields;
   }
 
-  /** Lets time pass until the condition holds, and reads what the service sends. */
+  /** Advances time until the condition is true. Meanwhile, reads the service's messages if `isReading` is set. */
   async until(condition: () => boolean): Promise<void> {
     await this.#fixture.until(() => {
       if (this.isReading) {
@@ -129,7 +129,7 @@ export class ScriptedModule {
     });
   }
 
-  /** Opens a log that continues the last one, and asks the service to join it. */
+  /** Opens a log publication, which extends the previous one if there is one, and asks the service to join it. */
   async openLog(join: Partial<JoinLogFields> = {}): Promise<void> {
     const last = this.#log;
     if (last === undefined) {
@@ -141,7 +141,7 @@ export class ScriptedModule {
     this.join(join);
   }
 
-  /** Asks the service to read the log. */
+  /** Sends JoinLog, which asks the service to read the log. */
   join(join: Partial<JoinLogFields> = {}): void {
     const { publication } = this.#openLog;
     this.#recovery.close();
@@ -174,7 +174,7 @@ export class ScriptedModule {
     return position;
   }
 
-  /** Appends a message of a client. */
+  /** Appends a client message to the log. */
   message(clusterSessionId: number, text: string): number {
     return this.append('SessionMessageHeader', { leadershipTermId: 0, clusterSessionId, timestamp: ++this.time }, text);
   }
@@ -241,7 +241,7 @@ function encode<Name extends keyof Messages>(name: Name, fields: Fields<Name>): 
   return buffer.bytes.slice(0, message.encodedLength);
 }
 
-// For tests: acts as a cluster member for one client. The test decides how it responds.
+// For tests: acts as a cluster member for one client. The test controls the member's responses.
 
 const INGRESS_STREAM_ID = 101;
 const FRAGMENT_LIMIT = 10;
@@ -249,11 +249,11 @@ const BUFFER_LENGTH = 2048;
 
 export class ScriptedMember {
   readonly memberId: number;
-  /** Host and port at which it accepts clients. */
+  /** The host and port at which this member accepts clients. */
   readonly endpoint: string;
   readonly connectRequests: SessionConnectRequestFields[] = [];
   readonly credentials: string[] = [];
-  /** The messages of the client, as text. */
+  /** The payloads received from the client, as strings. */
   readonly texts: string[] = [];
   keepAliveCount = 0;
   readonly #fixture: ArchiveFixture;
@@ -302,7 +302,7 @@ export class ScriptedMember {
     return request;
   }
 
-  /** Opens an egress publication to the client of another member. */
+  /** Opens an egress publication to a client that connected to another member, as a new leader does. */
   async takeOver({ responseChannel, responseStreamId }: SessionConnectRequestFields): Promise<void> {
     this.#egress = await this.#fixture.settle(this.#aeron.addExclusivePublication(responseChannel, responseStreamId));
   }
@@ -326,7 +326,7 @@ export class ScriptedMember {
     });
   }
 
-  /** Sends a message of a service. */
+  /** Sends a service message to the client. */
   message(text: string | Uint8Array, clusterSessionId = 1): Promise<void> {
     return this.send('SessionMessageHeader', { leadershipTermId: 0, clusterSessionId, timestamp: 1 }, text);
   }
@@ -347,7 +347,7 @@ export class ScriptedMember {
     await this.#fixture.until(() => (this.#egress?.offer(parts) ?? -1) > 0);
   }
 
-  /** Stops as if the process had died, but without the wait for a timeout. */
+  /** Simulates a crash of the member. The client notices immediately, instead of after a timeout. */
   async close(): Promise<void> {
     this.#subscription.close();
     this.#egress?.revoke();

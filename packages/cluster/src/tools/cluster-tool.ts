@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** cluster-tool as a library. */
+/** The programmatic API of cluster-tool. */
 
 import { checkArchiveClientOptions } from '@aeron/archive/internal';
 import {
@@ -39,17 +39,25 @@ import { type ClusterToolContext, clusterToolSettings } from './tool-context.ts'
 export interface ClusterToolDependencies {
   /** Receives the output of commands, line by line. By default it goes to standard output. */
   readonly print?: (line: string) => void;
-  /** With `isJson`, receives the reason why a command was rejected. By default it goes to standard error. */
+  /**
+   * If `isJson` is set, receives the reason why a command was rejected. By default the reason goes to standard error.
+   */
   readonly printError?: (line: string) => void;
-  /** Receives a line every few seconds while a command waits. By default only a terminal shows it. */
+  /**
+   * Receives a progress line every few seconds while a command waits. By default progress is printed only to a
+   * terminal.
+   */
   readonly printProgress?: (line: string) => void;
-  /** Settings of the tool, and of the components that it launches. Options and the environment take precedence. */
+  /**
+   * Settings of the tool, and of the components that it launches. Options and environment variables override these
+   * properties.
+   */
   readonly properties?: Readonly<Record<string, string | undefined>>;
   /** The credentials that the `backup` command presents to the consensus modules and to their archives. */
   readonly credentials?: Pick<ClusterBackupDependencies, 'clusterArchive' | 'credentialsSupplier'>;
-  /** Cancels commands. */
+  /** Aborting this signal cancels the running commands. */
   readonly signal?: AbortSignal;
-  /** Access to the operating system; by default through Node. */
+  /** The interface to the operating system. The default uses Node.js. */
   readonly platform?: Platform;
 }
 
@@ -68,8 +76,8 @@ const CREDENTIALS = { clusterArchive: Expect.record, credentialsSupplier: Expect
 export type ClusterToolOptions = SettingsOptions<typeof clusterToolSettings> & ClusterToolDependencies;
 
 /**
- * Inspects and controls a member or a backup on this machine, also a Java one. It holds no resources between
- * calls.
+ * Inspects and controls a member or a backup on this machine, including those of Java Aeron. The tool holds no
+ * resources between calls.
  */
 export class ClusterTool {
   readonly #context: ClusterToolContext;
@@ -82,7 +90,7 @@ export class ClusterTool {
   /**
    * Runs a command as the cluster-tool executable does.
    *
-   * @returns its exit code: 0 for success, and 1 if it was rejected.
+   * @returns the exit code: 0 for success, and 1 if the command was rejected.
    * @throws AeronError if the arguments are wrong, a file is corrupt, or the node can't be reached.
    */
   async run(command: string, ...args: readonly string[]): Promise<number> {
@@ -93,7 +101,9 @@ export class ClusterTool {
     return await runCommand(this.#context, CLUSTER_COMMANDS, command, args);
   }
 
-  /** Queries the running member about the cluster. @throws AeronError TIMEOUT if it does not respond. */
+  /**
+   * Queries the running member for the cluster membership. @throws AeronError TIMEOUT if the member does not respond.
+   */
   async members(): Promise<ClusterMembership> {
     const membership = await withNode(this.#context, (node) => queryMembers(this.#context, node));
     if (membership === undefined) {
@@ -114,7 +124,7 @@ export class ClusterTool {
     return withNode(this.#context, isLeader);
   }
 
-  /** The leadership terms and snapshots, oldest first. The member may be stopped. */
+  /** Returns the leadership terms and snapshots, oldest first. This also works while the member is stopped. */
   recordingLog(): readonly RecordingLogEntry[] {
     return readRecordingLog(this.#context.platform.files, this.#context.directory);
   }
@@ -152,7 +162,7 @@ export function createToolContext<Table extends SettingsTable>(
         print(line);
       }
     }),
-    // Java Aeron prints a rejection to standard output, where scripts look for it.
+    // Prints the reason for a rejection to standard output, because Java Aeron does, and scripts look for it there.
     printRejection: (text) => (settings.isJson ? printError : print)(printableLines(text)),
     printProgress,
     properties,

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The commands of cluster-tool: one row each. Commands that also exist in Java Aeron print the same output as they do
- * there.
+ * The table of cluster-tool's commands. A command that also exists in Java Aeron prints the same output as Java's.
  *
  * @source aeron-cluster/ClusterTool
  */
@@ -91,7 +90,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   purge: {
     group: 'Operate',
     usage: '[sets-to-keep]',
-    doc: 'Deletes old snapshots, and the log that no member needs.',
+    doc: 'Deletes old snapshots, and the old log entries that no member needs.',
     options: ['timeoutNs', 'isDryRun'],
     run: withMark(purge),
   },
@@ -171,7 +170,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   'verify-backup': {
     group: 'Back up and restore',
     usage: '[service...]',
-    doc: 'Verifies all restore points, or one. If service modules are given, they load and replay the newest restore point in a temporary node.',
+    doc: 'Verifies all restore points, or the one given by --point. With service modules, it also replays the newest restore point in a temporary node.',
     options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId'],
     takesPoints: true,
     run: verifyBackup,
@@ -187,7 +186,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   'backup-query': {
     group: 'Back up and restore',
     usage: '[delay]',
-    doc: 'Prints or sets when a ClusterBackup next queries for snapshots.',
+    doc: 'Prints or sets the time at which a ClusterBackup next checks for new snapshots.',
     options: ['timeoutNs'],
     run: withMark(backupQuery),
   },
@@ -234,7 +233,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
   salvage: {
     group: 'Repair',
-    doc: 'If no other member can repair a corrupt log or snapshot: retains the intact part, and reports what is lost.',
+    doc: 'If no other member can repair a corrupt log or snapshot: retains the intact data, and reports what is lost.',
     options: ['archiveDirectoryName', 'isDryRun'],
     run: salvage,
   },
@@ -252,7 +251,7 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, CommandRow>> = {
   },
   'invalidate-latest-snapshot': {
     group: 'Repair',
-    doc: 'Makes the next start use the previous snapshot.',
+    doc: 'Makes the member load the previous snapshot when it next starts.',
     run: invalidateLatestSnapshot,
   },
   'sort-recording-log': {

@@ -8,8 +8,8 @@ import { type LogCode, loggerFromSink, withoutErrors } from '@aeron/core/interna
 import type { ClusterToolContext } from './tool-context.ts';
 
 /**
- * The timeouts are long because all components share one thread. Otherwise a slow disk or service would look like a
- * dead client.
+ * The timeouts are long because all components share one thread. With short timeouts, a slow disk or service would make
+ * the driver treat its clients as dead.
  */
 const DEFAULTS = {
   'aeron.archive.protect.recordings': 'true',
@@ -30,7 +30,7 @@ export function embeddedDriverOptions(context: ClusterToolContext) {
   const { platform, print } = context;
   return {
     platform,
-    // If the command is killed, a later driver recognises a directory of this form, and deletes it.
+    // If the command is killed, a later driver recognises the leftover directory by its name, and deletes it.
     aeronDirectoryName: randomAeronDirectory(platform.host),
     properties: { ...DEFAULTS, ...context.properties },
     errorHandler: (error: Error): void => print(error.message),
@@ -48,7 +48,7 @@ export async function withEmbeddedArchive<Result>(
   const server = await ArchivingMediaDriver.launch({
     errorHandler,
     properties,
-    // Ignore the environment, because on a member's machine it holds the ports and directories of that member.
+    // Ignores environment variables, because on a member's machine they specify that member's ports and directories.
     environment: {},
     driver: { ...common, aeronDirectoryName, dirDeleteOnShutdown: true, logger: toolLogger(print) },
     archive: { ...common, archiveDirectoryName, controlChannelEnabled: false, logger: toolLogger(print) },
@@ -70,7 +70,7 @@ export async function withEmbeddedArchive<Result>(
   }
 }
 
-/** Log codes that are routine in a tool, whose service replays a whole log without clients. */
+/** Log codes that a tool does not print. They are routine when a service replays an entire log without clients. */
 const UNPRINTED_CODES: readonly LogCode[] = [
   'STARTED',
   'STOPPED',
@@ -85,7 +85,7 @@ const UNPRINTED_CODES: readonly LogCode[] = [
   'LONG_PAUSE',
 ];
 
-/** Prints the log messages of the servers that a tool runs, as a part of its output. */
+/** Returns a logger that prints the log messages of a tool's embedded servers to the tool's output. */
 export function toolLogger(print: (line: string) => void): Logger {
   return withoutErrors(loggerFromSink(({ code, message }) => UNPRINTED_CODES.includes(code) || print(message)));
 }

@@ -22,7 +22,9 @@ import {
 import { corruptionMessage, ownLogOf, recordingsOf, stopOrInfinity } from './stored-log.ts';
 import { type ClusterToolContext, fail } from './tool-context.ts';
 
-/** Advice for a corrupt catalog, which a starting archive rebuilds from its commit files but this tool does not. */
+/**
+ * An archive rebuilds a corrupt catalog from its commit files at startup. This tool cannot, so it gives this advice.
+ */
 const CATALOG_ADVICE = 'In case only the archive catalog is corrupt, start the member once, stop it, and retry';
 
 export function forceNewCluster(context: ClusterToolContext): Promise<number> {
@@ -56,7 +58,7 @@ function force(
   const self = configuration?.members.find(({ id }) => id === memberId);
   const advice = 'Choose another member, or restore a backup';
   if (configuration === undefined || self === undefined || latestTermId < 0) {
-    return fail(context, `nothing was changed, because no member has run with a log in this directory. ${advice}`);
+    return fail(context, `nothing was changed, because this directory has never held a member's log. ${advice}`);
   }
   if (repairCause !== undefined && repairCause.kind !== 'OUTDATED') {
     return fail(
@@ -91,8 +93,8 @@ function force(
 /**
  * Checks that the member has an intact recovery point, and all committed entries after it.
  *
- * It prints the last term and the end of the log, by which an operator chooses among the surviving members. The commit
- * position can't rank them, because a follower receives and stores it only after the leader has responded to the
+ * Prints the log's last term and end position, which an operator uses to choose among the surviving members. The commit
+ * position is unsuitable for that choice, because a follower stores it only after the leader has responded to the
  * client.
  * @returns the exit code.
  */
@@ -112,14 +114,14 @@ function checkRecordings(context: ClusterToolContext, record: MemberRecord): num
   const bases = recoveryBases(entries, extent, snapshotServiceCount(entries) ?? 0);
   const base = bases.find((each) => verifySnapshots(context, recordings, each));
   if (base === undefined) {
-    return reject(`this member's log has no intact snapshots from which to recover: path=${directory}`, advice);
+    return reject(`this member has no intact snapshots from which to recover: path=${directory}`, advice);
   }
   const logEndPosition = intactEndOf(context, log, base.logPosition);
   if (logEndPosition < commitPosition) {
     const details = `intactPosition=${logEndPosition} expected=${commitPosition}`;
     return reject(`this member's log is missing committed entries: ${details}`, advice);
   }
-  // The term comes from the entries, because `record.latestTermId` may name a term that was truncated.
+  // Takes the last term from the recording log, because `record.latestTermId` may name a term that was truncated.
   const lastTermId = entries
     .filter(
       ({ type, isValid, termBaseLogPosition }) => type === 'TERM' && isValid && termBaseLogPosition <= logEndPosition,
@@ -135,7 +137,7 @@ function checkRecordings(context: ClusterToolContext, record: MemberRecord): num
   return EXIT_SUCCESS;
 }
 
-/** @returns whether the snapshots are intact. If they are not, it prints why. */
+/** @returns whether the snapshots are intact. Prints the reason if they are not. */
 function verifySnapshots(
   { print }: ClusterToolContext,
   recordings: ReadonlyMap<number, ArchivedRecording>,
@@ -161,7 +163,7 @@ function verifySnapshots(
   }
 }
 
-/** Finds the intact end of the log by reading it, because the catalog has no stop position after a crash. */
+/** Reads the log to find where its intact data ends, because the catalog has no stop position after a crash. */
 function intactEndOf(
   { directory, print }: ClusterToolContext,
   log: ArchivedRecording,
@@ -175,7 +177,9 @@ function intactEndOf(
   } catch (error) {
     print(`The log is usable only up to an incomplete write or corruption: ${corruptionMessage(error)}`);
     const advice = 'Before you choose another member, check how much of this log can be saved';
-    print(`There may be acknowledged writes beyond that log position. ${advice}. ${fixText('SALVAGE', directory)}`);
+    print(
+      `There may be acknowledged writes after the usable part of the log. ${advice}. ${fixText('SALVAGE', directory)}`,
+    );
   }
   return position;
 }

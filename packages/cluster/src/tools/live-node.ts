@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reaches a running node through the media driver that its mark file names. */
+/** Connects to a running node through the media driver whose directory is stored in the node's mark file. */
 import { AeronArchive } from '@aeron/archive/low-level';
 import { Aeron, DriverTimeoutError, FragmentAssembler } from '@aeron/client';
 import { delay } from '@aeron/client/internal';
@@ -28,7 +28,9 @@ export interface LiveNode {
 }
 
 /**
- * @param isGone whether the process that the command needs has exited.
+ * Connects to the running node, and calls `action`.
+ *
+ * @param isGone returns whether the process that the command needs has exited.
  * @throws AeronError DRIVER_TIMEOUT if the node is not running, or exits in the meantime.
  */
 export async function withNode<Result>(
@@ -55,8 +57,8 @@ export async function withNode<Result>(
 }
 
 /**
- * Prints progress, and rejects when the node exits or `done` is aborted. It waits one more check after an exit, so that
- * a command that stops the node can report its own outcome.
+ * Prints progress, and rejects when the node exits or `done` is aborted. After an exit, it waits one more interval, so
+ * that a command that stops the node can report its outcome first.
  */
 async function watchNode(context: ClusterToolContext, isGone: () => boolean, done: AbortSignal): Promise<never> {
   for (let count = 1, wasGone = false; ; count++) {
@@ -74,7 +76,7 @@ async function watchNode(context: ClusterToolContext, isGone: () => boolean, don
 
 export function unknownOutcome({ directory }: ClusterToolContext): Error {
   return new DriverTimeoutError(
-    withFields`the member stopped or is hung, so the outcome is unknown: path=${directory}`,
+    withFields`the member stopped or is hung, so the outcome of the command is unknown: path=${directory}`,
   );
 }
 
@@ -92,13 +94,13 @@ function connect(context: ClusterToolContext, header: MarkFileHeaderFields, sign
   });
 }
 
-/** Like `withNode`, with a client of the node's archive. */
+/** Like `withNode`, but passes `action` a client of the node's archive. */
 export function withNodeArchive<Result>(
   context: ClusterToolContext,
   action: (archive: AeronArchive) => Promise<Result>,
 ): Promise<Result> {
   const actOnArchive = async ({ aeron, header }: LiveNode): Promise<Result> => {
-    // Overrides the control channel and stream id, because the member's settings have those for remote clients.
+    // Overrides the control channel and stream id, because the values in the member's settings are for remote clients.
     const archive = await AeronArchive.connect({
       aeron,
       properties: context.properties,
@@ -128,7 +130,7 @@ function hasDriver({ platform }: ClusterToolContext, { aeronDirectory }: MarkFil
   }
 }
 
-/** The release of the node's consensus module, if the label of its error counter names it. */
+/** Returns the version of the node's consensus module, if the label of the module's error counter contains one. */
 export function nodeVersion({ aeron: { countersReader }, header }: LiveNode): string | undefined {
   const label = readClusterCounter(countersReader, 'CONSENSUS_MODULE_ERRORS', header.clusterId, (id) =>
     countersReader.getCounterLabel(id),
@@ -141,27 +143,27 @@ export function isJavaMember(node: LiveNode): boolean {
   return nodeCounter(node, 'PROBLEMS') === undefined;
 }
 
-/** A counter of the node, to read or to set. */
+/** Finds one of the node's cluster counters, which the caller may read or set. */
 export function nodeCounter({ aeron, header }: LiveNode, name: ClusterCounterName): GuardedCounter | undefined {
   return findClusterCounter(aeron.countersReader, name, header.clusterId);
 }
 
 const FRAGMENT_LIMIT = 10;
-/** Timeout for the response after a cancellation. It exceeds the member's own wait for the outcome. */
+/** How long to wait for the response after cancelling a request. It is longer than the member waits for the outcome. */
 const CANCEL_TIMEOUT_MS = 5000;
 
 interface ModuleRequest<Name extends ClusterMessageName, Response> {
   readonly name: Name;
   readonly fields: ClusterMessageFields<Name>;
   readonly timeoutMs: number;
-  /** The message that cancels the request, sent if the command is interrupted while it awaits the response. */
+  /** The message that cancels the request. It is sent if the command is interrupted while awaiting the response. */
   readonly cancellation?: ClusterMessageFields<Name> | undefined;
   readonly onSent?: () => void;
   /** The handlers that decode the response. Each returns undefined if the message responds to another request. */
   readonly handlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, Response | undefined>;
 }
 
-/** Sends a request to the consensus module, as a service does. @returns undefined if it does not respond in time. */
+/** Sends a request to the consensus module over the services' control channel. @returns undefined on a timeout. */
 export async function requestFromModule<Name extends ClusterMessageName, Response>(
   context: ClusterToolContext,
   { aeron, header }: LiveNode,

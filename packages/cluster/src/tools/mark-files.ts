@@ -13,7 +13,9 @@ import { type ClusterComponent, clusterMarkFileName, existingLayout } from '../f
 import { RECORDING_LOG_NAME } from '../files/recording-log.ts';
 import { type ClusterToolContext, limitMs, waitFor } from './tool-context.ts';
 
-/** A running node updates the time in its mark file each second. */
+/**
+ * A running node updates its mark file's activity timestamp every second, so an older timestamp means a missed update.
+ */
 const MISSED_ACTIVITY_MS = 1500;
 
 /** Java Aeron's message for a missing mark file. */
@@ -25,7 +27,9 @@ export interface MarkInfo {
   readonly errorLog: AtomicBuffer;
 }
 
-/** Waits up to `timeoutNs` for a mark file. @returns whether a module or backup has run in the directory. */
+/**
+ * Waits up to `timeoutNs` for a mark file. @returns whether a consensus module or backup has ever run in the directory.
+ */
 export async function awaitMark(context: ClusterToolContext): Promise<boolean> {
   const { files } = context.platform;
   const exists = (): boolean => files.kind(markPath(context)) === 'file' && files.length(markPath(context)) > 0;
@@ -79,8 +83,8 @@ export function readServiceMarks(context: ClusterToolContext, module: MarkInfo |
 }
 
 /**
- * Returns the services' directory from the mark file, unless that is another cluster directory. In that case the tool
- * runs on a copy, and must not modify the original.
+ * Returns the services' directory that the mark file names, unless it is another cluster directory. That means the tool
+ * is running on a copy, so it returns the copy's directory to avoid modifying the original.
  */
 export async function servicesDirectory(context: ClusterToolContext): Promise<string> {
   const { files } = context.platform;
@@ -100,8 +104,8 @@ export function isStopped(context: ClusterToolContext): boolean {
 }
 
 /**
- * Whether the node's process has exited. Faster than `isStopped`, which takes 10 s for a Java node, but can be wrong
- * about a paused node in another container. So never rely on it before modifying files.
+ * Whether the node's process has exited. This check is faster than `isStopped`, which takes 10 s for a Java node. But
+ * it can mistake a paused node in another container for an exited one, so never rely on it before modifying files.
  */
 export function hasExited(context: ClusterToolContext, { pid }: MarkFileHeaderFields): boolean {
   const { clock, host } = context.platform;
@@ -111,7 +115,9 @@ export function hasExited(context: ClusterToolContext, { pid }: MarkFileHeaderFi
   );
 }
 
-/** Runs an action while no node uses the directory. @throws AeronError ACTIVE_MARK_FILE if one does. */
+/**
+ * Locks the directory, and runs an action. @throws AeronError ACTIVE_MARK_FILE if a node is running in the directory.
+ */
 export async function whileStopped<Result>(
   context: ClusterToolContext,
   action: () => Result | Promise<Result>,

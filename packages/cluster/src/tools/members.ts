@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `members`, `list-members` and `is-leader`. */
+/** The commands `members`, `list-members` and `is-leader`. */
 import { formatVersion } from '@aeron/codecs/internal';
 import type { OperatorResponseFields } from '@aeron/codecs/internal-cluster';
 import {
@@ -26,11 +26,11 @@ const JAVA_CONTACT_TIMEOUT_MS = 1000;
 export interface ClusterMembership {
   /** The member that responded. */
   readonly memberId: number;
-  /** -1 if there is no leader. */
+  /** The id of the leader, or -1 if there is no leader. */
   readonly leaderMemberId: number;
   /** The time of the response, on the same clock as `timeOfLastAppendNs`. */
   readonly currentTimeNs: number | bigint;
-  /** The voters. Only the leader knows the positions of the others. */
+  /** The voters. Only a response from the leader has the log positions of the other voters. */
   readonly activeMembers: readonly ClusterMemberStatus[];
   /** The members that do not vote. */
   readonly passiveMembers: readonly ClusterMemberStatus[];
@@ -42,7 +42,7 @@ export interface ClusterMemberStatus {
   readonly leadershipTermId: number;
   /** The end position of the member's log. */
   readonly logPosition: number;
-  /** The time at which the member last reported its position. */
+  /** The time at which the member last reported its log position. */
   readonly timeOfLastAppendNs: number | bigint;
   readonly ingressEndpoint: string;
   readonly consensusEndpoint: string;
@@ -81,7 +81,7 @@ export async function listMembers(context: ClusterToolContext): Promise<number> 
   return EXIT_SUCCESS;
 }
 
-/** A member as the command `members` shows it. A field is null if the queried member does not know it. */
+/** One row of the `members` command's table. A field is null if the queried member does not know its value. */
 type MemberRow = Pick<ClusterMemberInfo, 'address' | 'id' | 'isLeader'> & {
   readonly [Name in 'role' | 'isReachable' | 'isInSync' | 'lastContactAgeMs' | 'lagBytes' | 'build' | 'newestLevel']:
     | ClusterMemberInfo[Name]
@@ -111,7 +111,7 @@ export async function showMembers(context: ClusterToolContext): Promise<number> 
   ];
   if (featureLevel !== undefined) {
     lines.push(
-      `the cluster has feature level ${featureLevel.level}${featureLevel.isHeld ? ', which an operator is holding at this value' : ''}`,
+      `the cluster has feature level ${featureLevel.level}${featureLevel.isHeld ? ', which an operator has pinned' : ''}`,
     );
   }
   context.print(lines.join('\n'), { queriedId, leaderId, members, ...(featureLevel && { featureLevel }) });
@@ -128,7 +128,7 @@ function featureLevelOf({ aeron: { countersReader } }: LiveNode): { level: numbe
 
 type KnownMember = Pick<ClusterMemberInfo, 'address' | 'id'> & Partial<ClusterMemberInfo>;
 
-/** Queries the member for the leader's view of all members. @returns undefined while it is starting. */
+/** Queries the member for the leader's view of all members. @returns undefined while the member is starting. */
 async function queryStates(context: ClusterToolContext, node: LiveNode): Promise<KnownMember[] | undefined> {
   const correlationId = node.aeron.nextCorrelationId();
   const response = await requestFromModule<'MemberRequest', OperatorResponseFields>(context, node, {

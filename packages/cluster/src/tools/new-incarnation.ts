@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Shared by `restore`, `force-new-cluster` and `salvage`, which record the members of a new incarnation. The members
- * start it at their next startup, unless the old cluster contacts them. See docs/internals/recovery.md#incarnations.
+ * Helpers for `restore`, `force-new-cluster` and `salvage`, which record the members of a new incarnation. Those
+ * members start the incarnation at their next startup, unless the old cluster contacts them. See
+ * docs/internals/recovery.md#incarnations.
  */
 import { withFields } from '@aeron/core/internal';
 import { addressOf, memberFromEndpoints } from '../config/cluster-members.ts';
@@ -17,13 +18,13 @@ export interface NewIncarnation {
   /** Identifies the data from which the incarnation starts. See `IncarnationOrigin`. */
   readonly sourceId: number;
   readonly configuration: MemberConfiguration;
-  /** The log is known to be committed up to here. */
+  /** The position up to which the log is known to be committed. */
   readonly logPosition: number;
-  /** Whether no member reuses an address of the old cluster, in which case both clusters may run side by side. */
+  /** True if every member has an address that the old cluster did not use. Both clusters may then run side by side. */
   readonly hasNewAddresses?: boolean;
 }
 
-/** Returns an incarnation whose only member is the owner of the given record. */
+/** Returns an incarnation with a single member: the one that the given member record belongs to. */
 export function singleMemberIncarnation(
   { platform }: ClusterToolContext,
   { configuration, latestTermId, memberId, vote }: MemberRecord & { readonly configuration: MemberConfiguration },
@@ -40,7 +41,7 @@ export function singleMemberIncarnation(
   };
 }
 
-/** Stores the new incarnation in the member's record, atomically with `editLog` and `changes`. */
+/** Stores the new incarnation in the member record. `editLog` and `changes` are applied in the same atomic update. */
 export function prepareIncarnation(
   { platform }: ClusterToolContext,
   files: MemberFiles,
@@ -60,7 +61,10 @@ export function prepareIncarnation(
   files.change({ ...clearedFields, ...changes, origin, configuration }, editLog);
 }
 
-/** Replaces all entries of the recording log. The last argument lists the log's recording id, then the snapshots'. */
+/**
+ * Replaces all entries of the recording log. The last argument has the recording ids: first the log, then the
+ * snapshots.
+ */
 export function replaceEntries(
   { recordingLog }: MemberFiles,
   snapshots: readonly Omit<RecordingLogEntry, 'type' | 'isValid' | 'archiveEndpoint' | 'recordingId'>[],
@@ -97,13 +101,13 @@ export function describeIncarnation(
   const start =
     addresses.length === 1
       ? 'when its only voter starts'
-      : `when ${quorumSize(addresses.length)} of its ${addresses.length} voters are running with this backup`;
+      : `when ${quorumSize(addresses.length)} of its ${addresses.length} voters have started from this backup`;
   print(withFields`A new incarnation starts ${start}: voters=${addresses.join(' ')}`);
   print(
     withFields`Calls acknowledged after logPosition=${logPosition} may be lost. Calls that were never acknowledged may take effect.`,
   );
   if (mayBeTyped) {
-    print('In a typed service, consumers that had already read events that are now lost get INCARNATION_CHANGED.');
+    print('In a typed service, a consumer gets INCARNATION_CHANGED if it had already read any of the lost events.');
   }
   const stop = hasNewAddresses ? 'If this cluster is to replace the old one, stop' : 'Stop';
   print(

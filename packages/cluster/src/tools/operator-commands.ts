@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `transfer-leadership`, `purge`, and the membership changes. The running member does the work. */
+/**
+ * The commands `transfer-leadership` and `purge`, and those that change the membership. Each sends a request to the
+ * running member.
+ */
 
 import { localTime } from '@aeron/archive/internal';
 import { ClusterComponentType, type OperatorResponseFields } from '@aeron/codecs/internal-cluster';
@@ -52,7 +55,9 @@ export function addMember(
   [address = '', ...rest]: readonly string[],
 ): number | Promise<number> {
   if (rest.length > 0 && rest.join(' ') !== 'standby') {
-    throw new ConfigurationError(`expected only the word standby after the address: ${rest.join(' ')}`);
+    throw new ConfigurationError(
+      `the only argument allowed after the address is "standby", but got: ${rest.join(' ')}`,
+    );
   }
   return changeMembers(rest.length > 0 ? 'addStandby' : 'add')(context, [address]);
 }
@@ -73,7 +78,9 @@ export function changeMembers(action: MemberRequest['action']) {
   };
 }
 
-/** Warns if the host name does not resolve. It is not an error, because a pod's name resolves only while it runs. */
+/**
+ * Warns if the host name does not resolve. It is not an error, because a pod's name resolves only while the pod runs.
+ */
 async function warnIfUnresolved(context: ClusterToolContext, address: string): Promise<void> {
   const host = memberFromAddress(0, address)
     .consensusEndpoint.replace(/:\d+$/, '')
@@ -87,7 +94,9 @@ async function warnIfUnresolved(context: ClusterToolContext, address: string): P
   }
 }
 
-/** Sends a request to the member, and prints the outcome, also after an interrupt or a timeout. */
+/**
+ * Sends a request to the member, and prints the outcome. After an interrupt or a timeout, prints whether it was sent.
+ */
 async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest' | 'MemberRequest'>(
   context: ClusterToolContext,
   name: Name,

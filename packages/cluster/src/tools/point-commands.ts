@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The commands `list-points` and `prune-points`, and what all commands on restore points share. */
+/** The commands `list-points` and `prune-points`, and helpers for all commands that use restore points. */
 import { delay } from '@aeron/client/internal';
 import { ConfigurationError, EXIT_SUCCESS, Progress, type Task, withFields } from '@aeron/core/internal';
 import { DISK_STEP } from '../files/file-block-reader.ts';
@@ -13,7 +13,7 @@ import { scratchDirectoryOf } from './embedded-archive.ts';
 import { whileStopped } from './mark-files.ts';
 import { type ClusterToolContext, fail } from './tool-context.ts';
 
-/** A task yields to the event loop after this many steps or bytes, so that sockets, syncs and signals are served. */
+/** A task yields to the event loop after this many steps or bytes, so that I/O and signal handlers can run. */
 const STEPS_PER_ITERATION = 32;
 const BYTES_PER_ITERATION = 4 * 1024 * 1024;
 /** After this many event loop iterations without progress, the task sleeps between its steps. */
@@ -84,13 +84,13 @@ export async function prunePoints(context: ClusterToolContext): Promise<number> 
   }
 }
 
-/** Reports the restore points that the cluster is not proven to continue. @returns the exit code. */
+/** Reports restore points whose log could not be verified to match the cluster's history. @returns the exit code. */
 export function reportUnverified(context: ClusterToolContext, backup: BackupDirectory): number {
   const problem = describeUnverified(backup);
   return problem === undefined ? EXIT_SUCCESS : fail(context, problem);
 }
 
-/** Deletes the restore points that the settings don't retain, and the parts that nothing needs. */
+/** Deletes the restore points that the retention settings have expired, and then the unreferenced backup parts. */
 export function* prune(
   { print, settings }: ClusterToolContext,
   backup: BackupDirectory,
@@ -123,7 +123,10 @@ function existingBackup({ directory, platform }: ClusterToolContext): BackupDire
   return backup;
 }
 
-/** Opens the backup for reading. A `ClusterBackup` mirror is first converted to a temporary restore point. */
+/**
+ * Opens the backup for reading, and calls `action`. A `ClusterBackup` mirror is first converted to a temporary restore
+ * point.
+ */
 export async function withBackup<Result>(
   context: ClusterToolContext,
   target: RestoreTarget,
@@ -157,7 +160,7 @@ export async function withBackup<Result>(
   }
 }
 
-/** @throws ConfigurationError if `--archive-dir` is set, which does not apply to restore points. */
+/** @throws ConfigurationError if `--archive-dir` is set, because that option does not apply to restore points. */
 export function rejectArchiveDirectory(directory: string, settings: ClusterToolContext['settings']): void {
   if (settings.archiveDirectoryName !== undefined) {
     throw new ConfigurationError(

@@ -44,7 +44,10 @@ export async function sortRecordingLog(context: ClusterToolContext): Promise<num
   return EXIT_SUCCESS;
 }
 
-/** Keeps only the newest snapshots, and moves them to position 0. The member then starts a new log. */
+/**
+ * Removes all entries from recording.log except the newest snapshots, whose log position becomes 0. The member then
+ * starts a new log.
+ */
 export function seedRecordingLog(context: ClusterToolContext): Promise<number> {
   const {
     directory,
@@ -57,7 +60,7 @@ export function seedRecordingLog(context: ClusterToolContext): Promise<number> {
     syncFile(files, `${path}.bak`);
     if (snapshots === undefined) {
       for (const name of files.list(directory).filter((each) => COPY_NAMES.some((copy) => copy === each))) {
-        files.deleteFile(`${directory}/${name}`); // these copies would restore recording.log
+        files.deleteFile(`${directory}/${name}`); // the member would recreate recording.log from these copies
       }
       files.deleteFile(path);
       files.syncDirectory(directory);
@@ -72,7 +75,7 @@ export function seedRecordingLog(context: ClusterToolContext): Promise<number> {
     const effect =
       logPosition === undefined
         ? 'there is no snapshot, so the member will start without any state'
-        : `the member will start from its snapshot, without the log after it: logPosition=${logPosition}`;
+        : `the member will start from its snapshot, and discard the later log entries: logPosition=${logPosition}`;
     context.print(effect, { logPosition: logPosition ?? null });
     return EXIT_SUCCESS;
   });
@@ -150,8 +153,8 @@ function isValidTerm({ type, isValid }: RecordingLogEntry): boolean {
   return type === 'TERM' && isValid;
 }
 
-// Prepares a member for another term length or MTU of the log. A recording keeps its format, so all members must start
-// a new log from the same snapshot.
+// Prepares a member for a change of the log's term length or MTU. An existing recording cannot change these values, so
+// all members must start a new log from the same snapshot.
 
 const SHUTDOWN_TIMEOUT_MS = 60_000;
 
@@ -166,11 +169,11 @@ export async function reconfigure(context: ClusterToolContext): Promise<number> 
     context.print('the member is already prepared for a new log');
     return EXIT_SUCCESS;
   }
-  // The log must end at the snapshot. A member stores its last term's end only in a cluster-wide shutdown.
+  // The log must end at the snapshot. A member stores its last term's end position only in a cluster-wide shutdown.
   if (snapshot === undefined || snapshot.logPosition !== term?.logPosition) {
     const details = `snapshotPosition=${snapshot?.logPosition ?? -1} termEndPosition=${term?.logPosition ?? -1}`;
     const advice =
-      'If reconfigure has not yet succeeded on any member, start the cluster and retry. Otherwise restore this member from a copy of a member on which it succeeded.';
+      'If reconfigure has not yet succeeded on any member, start the cluster and retry. If it has succeeded on a member, restore this member from a copy of that one.';
     return fail(
       context,
       `nothing was changed, because the log does not end with a shutdown snapshot: ${details}. ${advice}`,

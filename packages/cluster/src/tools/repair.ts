@@ -69,7 +69,7 @@ export async function repair(context: ClusterToolContext, [backup = '']: readonl
   context.print(`checked the files of the newest snapshot: ${fieldsText(total, ' ')}`, total);
   if (total.repairedBytes > 0) {
     context.print(
-      'While this member is running, other members that found the same corruption fetch the repaired blocks from it within about 15 s.',
+      'If this member is running, other members with the same corruption fetch the repaired blocks from it within about 15 s.',
     );
   }
   const lastResort = isTopicCorrupt
@@ -111,7 +111,9 @@ function* repairFile(
   return { repaired, left };
 }
 
-/** Returns the sources in order: the restore points of the member's own incarnation, then all points. */
+/**
+ * Returns the repair sources in the order to try: restore points of the member's incarnation, then all restore points.
+ */
 function sourceGroups({ directory, platform: { clock, files } }: ClusterToolContext, backup: string): SourceGroup[] {
   const sources = files.kind(backup) === 'directory' ? backupFileSources(files, backup) : [];
   if (sources.length === 0) {
@@ -119,8 +121,8 @@ function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCont
   }
   const incarnationId =
     readCopies(files, directory).find((record) => record !== undefined)?.incarnationId ?? NO_INCARNATION;
-  // Uses only the newest incarnation suffix, because restore points from before a loss of entries may have different
-  // bytes.
+  // Incarnation ids can have a `.suffix`. Uses only the newest, because restore points from before a loss of log
+  // entries may have different bytes.
   const currentId = sources.find(
     ({ incarnation }) => incarnation?.split('.')[0] === incarnationText(incarnationId),
   )?.incarnation;
@@ -131,7 +133,7 @@ function sourceGroups({ directory, platform: { clock, files } }: ClusterToolCont
   ];
 }
 
-/** Returns the file lists of the newest snapshots. The member can rewrite later appends from its log. */
+/** Returns the file lists of the newest snapshots. The member can recreate any later data by replaying its log. */
 function newestFileLists({ directory, platform: { files }, settings }: ClusterToolContext): FileLists {
   if (files.kind(`${directory}/${RECORDING_LOG_NAME}`) !== 'file') {
     const problem = `expected a member's cluster directory, which contains the file ${RECORDING_LOG_NAME}`;

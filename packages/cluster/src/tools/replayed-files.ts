@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The files of a replayed service. The parts that its snapshot lists are read from the member's files. New appends go
- * to a scratch directory.
+ * The files of a service during an offline replay. Data that the snapshot covers is read from the member's files. Data
+ * that the replay appends goes to a scratch directory.
  */
 
 import { readAroundBadSectors } from '@aeron/archive/internal';
@@ -15,7 +15,9 @@ import { ServiceFiles } from '../service/service-files.ts';
 export class ReplayedFiles {
   readonly api: ServiceFiles;
   readonly #files: Files;
-  /** Stores the replay's appends. Each file starts with a hole in place of the part that the snapshot lists. */
+  /**
+   * Stores the data that the replay appends. Each file starts with a sparse hole as long as its length in the snapshot.
+   */
   readonly #appendStore: FileStore;
   readonly #listedLengths = new Map<string, number>();
   #directory = '';

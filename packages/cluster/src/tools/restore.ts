@@ -116,7 +116,8 @@ async function writeMember(
   const onError = (error: Error): void => context.print(error.message);
   const memberFiles = new MemberFiles(context.platform, clusterDirectory, { canRepair: false, onError });
   try {
-    // Marks the directory as incomplete first, so that an interrupted restore cannot bootstrap a new cluster.
+    // Marks the directory as incomplete first, so that a member cannot bootstrap a new cluster after an interrupted
+    // restore.
     memberFiles.change({ origin: { sourceId: 1, initialDiskIds: [] } });
     await runPointTask(context, writePoint(backup.parts, point, target, progress), progress);
     const recordingIds = [point.log, ...point.snapshots].map((_, index) => LOG_RECORDING_ID + index);
@@ -136,7 +137,7 @@ async function writeMember(
   describeIncarnation(context, incarnation, reader.isTyped);
   if (reader.isTyped) {
     context.print(
-      'Grants and limits were also rolled back to that time: repeat each revoke, remove-caller and set-limit command that you ran after that time.',
+      'Grants and limits were also rolled back to lastEntryTime: repeat each revoke, remove-caller and set-limit command that you ran after that time.',
     );
   }
 }
@@ -144,8 +145,8 @@ async function writeMember(
 /**
  * Returns the members of the restored cluster.
  *
- * @param addresses the address of each member, or a single value in the format of `aeron.cluster.members`. If it is
- * empty, the members of the backup are used.
+ * @param addresses the address of each member, or a single value in the format of `aeron.cluster.members`. If the list
+ *   is empty, the backup's member list is used.
  * @throws AeronError if neither `addresses` nor the backup has the members; ConfigurationError.
  */
 function membersToRestore(
@@ -181,7 +182,7 @@ function sourceIdOf({ logPosition, terms }: PointReader, { changeTermId, members
   return crc32(JSON.stringify([logPosition, leadershipTermId, timestamp, changeTermId, voters])) + 1;
 }
 
-/** Lists the contents of both target directories, ignoring `lost+found` so that a new file system is empty. */
+/** Lists the contents of both target directories. Ignores `lost+found`, so that a new file system counts as empty. */
 function listContents({ files, archiveDirectory, clusterDirectory }: PointTarget): string[] {
   return [archiveDirectory, clusterDirectory].flatMap((directory) =>
     (files.kind(directory) === 'none' ? [] : files.list(directory))

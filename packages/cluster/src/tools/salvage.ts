@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `salvage`: lets a member that no other member can repair continue from its newest intact snapshots, and the intact
- * log after them. The command copies these to new recordings, and then changes the member's record in one step. See
- * docs/internals/recovery.md#salvage.
+ * The command `salvage`, for a corrupt member that no other member can repair. The member continues from its newest
+ * intact snapshots and the intact log after them. The command copies that data to new recordings, and then updates the
+ * member record atomically. See docs/internals/recovery.md#salvage.
  */
 import {
   type ArchivedRecording,
@@ -34,11 +34,11 @@ import {
 import { archiveDirectoryOf, corruptionMessage, ownLogOf, stopOrInfinity } from './stored-log.ts';
 import { type ClusterToolContext, fail, runDiskTask } from './tool-context.ts';
 
-/** Extra disk space for the catalog and the commit files, in bytes. */
+/** Disk space needed for the catalog and the commit files, in addition to the copied data, in bytes. */
 const SPARE_LENGTH = 128 * 1024;
 const NOTHING_TO_SALVAGE = `${FIXES.RESTORE}. ${FIXES.BOOTSTRAP}`;
 
-/** The recordings of a stopped member, and what is wrong with them. */
+/** The recordings of a stopped member, and the corruption found in them. */
 class SalvageSource {
   readonly archiveDirectory: string;
   readonly entries: readonly RecordingLogEntry[];
@@ -79,7 +79,7 @@ class SalvageSource {
     this.#progress = new Progress(clock, printProgress);
   }
 
-  /** The recording ids in the member's record, plus those of copies left by an interrupted salvage. */
+  /** The recording ids in the member record, plus the ids of copies that an interrupted salvage left behind. */
   get oldRecordingIds(): number[] {
     const listed = this.entries.flatMap((each) =>
       each.type === 'STANDBY_SNAPSHOT' ? [] : (this.#recordings.get(each.recordingId) ?? []),
@@ -93,7 +93,7 @@ class SalvageSource {
   *readPartFrames({ frames, recordingId }: ArchivedRecording, from: number, to: number): Generator<StoredFrame> {
     const onCorrected = (position: number) =>
       this.findings.add(
-        `A single-bit error is corrected using the checksum: recordingId=${recordingId} position=${position}`,
+        `A single-bit error was corrected using the checksum: recordingId=${recordingId} position=${position}`,
       );
     let position = from;
     this.#progress.begin(`reading recording ${recordingId}`, to - from);
@@ -104,7 +104,7 @@ class SalvageSource {
     }
   }
 
-  /** Reads all of a snapshot. @throws Error if it is missing or corrupt. */
+  /** Verifies a snapshot by reading every frame. @throws Error if it is missing or corrupt. */
   verifiedSnapshotOf(entry: RecordingLogEntry): Snapshot {
     const stored = this.#recordings.get(entry.recordingId);
     if (stored === undefined || stored.stopPosition < 0) {
@@ -143,7 +143,8 @@ export function salvage(context: ClusterToolContext): Promise<number> {
     const salvaged = await runDiskTask(context, findSalvageable(source));
     const hasOthers = votersOf(configuration, memberId).otherIds.length > 0;
     const { logPosition } = salvaged.reader;
-    // Snapshots outside the log are not a valid starting point, so `force-new-cluster` may reject such a member.
+    // A snapshot whose position is outside the log is not a valid starting point, so `force-new-cluster` may reject
+    // such a member.
     const isInLog = logPosition >= source.log.startPosition && logPosition <= stopOrInfinity(source.log);
     const isIntact = source.findings.size === 0 && isInLog && logPosition >= record.commitPosition;
     if (hasOthers && isIntact && record.repairCause === undefined) {
@@ -181,7 +182,9 @@ function* findSalvageable(source: SalvageSource): Task<SalvagedData> {
   return salvaged.reader.terms.length > 0 ? salvaged : rejectAll(source);
 }
 
-/** Finds the newest intact snapshot set. An older set would not save more, because it needs the same later log. */
+/**
+ * Finds the newest intact snapshot set. An older set would not recover more data, because it needs the same later log.
+ */
 function newestIntactStart(source: SalvageSource): SalvagedData {
   const { entries, log } = source;
   const serviceCount = (latestSnapshots(entries)?.length ?? 1) - 1;
@@ -223,13 +226,15 @@ function describeSalvaged(
   }
   print(withFields`discarded: lostBytes=${lostBytes} endPosition=${endPosition}`);
   const examples = ': commands, messages, consumer progress, deletions and revoked grants';
-  print(`This includes every call after ${lastEntryTime}${reader.isTyped ? examples : ''}.`);
+  print(`The discarded data includes every call after ${lastEntryTime}${reader.isTyped ? examples : ''}.`);
   print(
     withFields`Restoring a backup loses less data if its newest restore point is beyond logPosition=${logPosition}. Check with list-points.`,
   );
 }
 
-/** Copies the intact log and snapshots to new recordings. @returns their ids, the log's first. */
+/**
+ * Copies the intact log and snapshots to new recordings. @returns the new recording ids, starting with the log's id.
+ */
 function copySalvaged(
   { platform: { files } }: ClusterToolContext,
   source: SalvageSource,

@@ -25,18 +25,18 @@ import { clusterDirectoryCandidates } from './mark-files.ts';
 import { rejectArchiveDirectory } from './point-commands.ts';
 import type { ClusterToolContext } from './tool-context.ts';
 
-/** Where a replay can begin. */
+/** A log position at which a replay can begin: a snapshot, or the start of the log. */
 export interface ReplayStart {
   readonly logPosition: number;
   readonly time: number;
-  /** Reads the snapshot. Undefined at the start of the first log, where there is no snapshot. */
+  /** Reads the snapshot. Undefined if the replay begins at the cluster's very first entry, without a snapshot. */
   readonly readSnapshot:
     | (() => StoredSnapshot & { readonly filesDirectory: string; readonly readFile?: ReadFile })
     | undefined;
 }
 
 export class StoredLog {
-  /** Oldest first. There is at least one. */
+  /** The positions at which a replay can begin, oldest first. There is at least one. */
   readonly starts: readonly ReplayStart[];
   /** The cluster directory of the member. Undefined for a directory of restore points. */
   readonly clusterDirectory: string | undefined;
@@ -62,7 +62,7 @@ export class StoredLog {
       throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: directory=${path}`);
     }
     this.clusterDirectory = directory;
-    // Ignores the record of a backup, which has no member id.
+    // A backup directory can also contain a member record, but without a member id. Such a record is ignored.
     const records = readCopies(files, directory).filter(
       (record) => record === undefined || record.memberId !== undefined,
     );
@@ -124,12 +124,12 @@ export function recordingsOf(
   return location === undefined ? undefined : storedRecordings(files, location);
 }
 
-/** The position up to which to read a recording. It is Infinity if the catalog does not have the end. */
+/** Returns the recording's stop position, or Infinity if the catalog has no stop position for it. */
 export function stopOrInfinity({ stopPosition }: StoredRecording): number {
   return stopPosition < 0 ? Number.POSITIVE_INFINITY : stopPosition;
 }
 
-/** The recording of a member's log. Undefined if the archive does not have it, or has another log under its id. */
+/** Returns the recording of a member's log. Undefined if it is missing, or if its id now belongs to a different log. */
 export function ownLogOf(
   recordings: ReadonlyMap<number, ArchivedRecording> | undefined,
   entries: readonly RecordingLogEntry[],
@@ -142,7 +142,10 @@ export function ownLogOf(
     : log;
 }
 
-/** Returns the message of a corruption error. Rethrows other errors, such as EACCES, so they cause no data loss. */
+/**
+ * Returns the message of a corruption error. Rethrows other errors, such as EACCES, so that intact data is not
+ * discarded as corrupt.
+ */
 export function corruptionMessage(thrown: unknown): string {
   const error: Error & { readonly code?: string } = toError(thrown);
   if (!['FILE_ACCESS', 'SNAPSHOT_UNUSABLE', 'EIO'].includes(error.code ?? '')) {
@@ -204,7 +207,10 @@ function logOfPoints(backup: BackupDirectory, pointId: number | undefined) {
   return { starts, log: { startPosition: starts[0]?.logPosition ?? 0, stopPosition: last.log.stopPosition, messages } };
 }
 
-/** The value of `--to` for the commands that replay a stored log. @throws AeronError INVALID_ARGUMENT for a time. */
+/**
+ * Parses `--to` as a log position, for the commands that replay a stored log. @throws AeronError INVALID_ARGUMENT if
+ * the value is a time.
+ */
 export function toPositionOf({ settings }: ClusterToolContext): number {
   if (settings.to !== undefined && !/^\d{1,15}$/.test(settings.to)) {
     throw new AeronError('INVALID_ARGUMENT', `expected a log position: --to=${settings.to}`);

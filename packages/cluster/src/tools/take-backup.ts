@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The command `backup`. It attempts to take a restore point. With `--follow`, it keeps copying after the first point.
- */
+/** The command `backup`, which creates a restore point. With `--follow`, it then keeps copying new data. */
 
 import { findLocalAddress } from '@aeron/archive/internal';
 import { delay } from '@aeron/client/internal';
@@ -31,13 +29,12 @@ import { createProgress, prune, reportUnverified, runPointTask } from './point-c
 import { type ClusterToolContext, fail } from './tool-context.ts';
 
 /**
- * Maximum number of attempts. A failed attempt that added parts counts as a quarter of an attempt, because it made
- * progress.
+ * Maximum number of attempts. A failed attempt that added data to the backup counts as only a quarter of an attempt.
  */
 const MAX_ATTEMPTS = 3;
 const PROGRESS_WEIGHT = 0.25;
 /**
- * With `--follow`, the minimum interval at which the copied log is stored. Each store adds a part to the backup, so the
+ * With `--follow`, the minimum interval between writes of the copied log to the backup. Each write adds a part, so the
  * actual interval grows with the number of parts.
  */
 const MIN_STORE_INTERVAL_NS = 1e9;
@@ -56,7 +53,7 @@ export async function takeBackup(context: ClusterToolContext, [endpoints = '']: 
   const plan = await planFromArguments(context, endpoints);
   const backup = new BackupDirectory(platform.files, directory);
   backup.parts.isQuick = settings.isQuick;
-  backup.parts.onCorruption = (problem) => print(`${problem}. The new restore point does not rely on the corrupt copy`);
+  backup.parts.onCorruption = (problem) => print(`${problem}. The new restore point does not use the corrupt file`);
   const addresses = new AddressCheck(plan.endpoints, platform);
   addresses.watch(plan.logger);
   try {
@@ -107,12 +104,13 @@ async function planFromArguments(context: ClusterToolContext, endpoints: string)
 class BackupRun {
   readonly #context: ClusterToolContext;
   readonly #dependencies: TakerDependencies;
-  /** The failures since the last restore point. */
+  /** The start time and the number of failed attempts since the last restore point was created. */
   #outage: { readonly sinceNs: number; attempts: number } | undefined;
   readonly #retryState: RetryState = { pointId: undefined, failedLogCopyCount: 0, hasFailed: false };
   #hasPoint = false;
   /**
-   * The member endpoint of the last attempt. The next attempt tries this endpoint last, because the member may be down.
+   * The member endpoint that the previous attempt used. The next attempt tries it last, because that member may be
+   * down.
    */
   #lastEndpoint: string | undefined;
 
@@ -165,7 +163,7 @@ class BackupRun {
   }
 
   /**
-   * Attempts to take a restore point. Attempts rotate through the members, so that a faulty one cannot block the
+   * Attempts to take a restore point. Attempts rotate through the members, so that a faulty member cannot block the
    * backup.
    */
   async #attempt(count: number): Promise<void> {
@@ -192,7 +190,10 @@ class BackupRun {
     await runPointTask(context, prune(context, backup));
   }
 
-  /** Keeps the backup up to date. Checks for new snapshots after each interval, or each segment of log. */
+  /**
+   * Keeps the backup up to date. Checks for new snapshots after each backup interval, or when the log has grown by a
+   * segment.
+   */
   async #follow(taker: RestorePointTaker, first: RestorePoint): Promise<void> {
     const context = this.#context;
     const { backup, config, platform } = this.#dependencies;
@@ -240,13 +241,13 @@ function adviceFor(error: unknown): string {
       "If an earlier backup contains the data, run on a member's host: cluster-tool CLUSTER_DIR repair BACKUP_DIR",
       ...(listsTopicFile(error.message)
         ? [
-            'If no backup does, aeron-topics verify lists the affected messages, and aeron-topics accept-loss TOPIC discards them permanently',
+            'If no backup contains the data, aeron-topics verify lists the affected messages, and aeron-topics accept-loss TOPIC discards them permanently',
           ]
         : []),
       'Then back up again',
     ].join('. ');
   }
   return isAeronError(error, 'LOG_GAP')
-    ? 'The members purge data faster than this backup copies. Use a faster link, or raise aeron.cluster.retention.snapshots'
+    ? 'The members purge data faster than this backup copies it. Use a faster link, or raise aeron.cluster.retention.snapshots'
     : 'Fix the cause, and run the command again to continue';
 }

@@ -17,14 +17,14 @@ import { queryMembers } from './members.ts';
 import { type ClusterToolContext, fail, limitMs, waitFor } from './tool-context.ts';
 
 const COMPLETION_TIMEOUT_MS = 30_000;
-/** These releases of Java Aeron never reset their toggle after VALIDATE_RECORDING_LOG. */
+/** Matches the Java Aeron versions that never reset the toggle counter after VALIDATE_RECORDING_LOG. */
 const WITHOUT_VALIDATION = /^1\.4[2-7]\./;
 const VALUES = { ...CLUSTER_TOGGLE, ...NODE_TOGGLE };
 
 export interface ToggleRow {
-  /** The action to request. Only the leader executes the actions of the cluster toggle. */
+  /** The action to request. Only the leader executes the actions in `CLUSTER_TOGGLE`. */
   readonly action: keyof typeof VALUES;
-  /** The module state that the action requires. Default ACTIVE. */
+  /** The state that the consensus module must be in for this action. Default ACTIVE. */
   readonly during?: ModuleState;
 }
 
@@ -46,7 +46,7 @@ export function applyToggle(context: ClusterToolContext, row: ToggleRow): Promis
     if (problem !== undefined) {
       return fail(context, `Member [${memberId}]: ${problem}`);
     }
-    // Reports only the start, because the member does not signal when this replication ends.
+    // Reports only that standby snapshot replication started, because the member does not signal its end.
     const result =
       row.action === 'REPLICATE_STANDBY_SNAPSHOT'
         ? 'started. The recording-log and errors commands show the result.'
@@ -56,7 +56,10 @@ export function applyToggle(context: ClusterToolContext, row: ToggleRow): Promis
   });
 }
 
-/** Waits until the member is not in a transient state. After a timeout, the caller's checks report the state. */
+/**
+ * Waits until the member is not in a transient state. Does not throw on a timeout, because the caller then reports the
+ * state.
+ */
 async function awaitStableState(
   context: ClusterToolContext,
   node: LiveNode,
@@ -77,7 +80,7 @@ async function awaitStableState(
   });
 }
 
-/** Names the state that keeps the member from accepting a request now, if that state is transient. */
+/** Returns a description of the transient state, if any, that keeps the member from accepting a request now. */
 function transientState(node: LiveNode, isForCluster: boolean): string | undefined {
   const state = nodeCounter(node, 'CONSENSUS_MODULE_STATE')?.get();
   const election = nodeCounter(node, 'ELECTION_STATE')?.get() ?? ELECTION_STATES.CLOSED;

@@ -27,7 +27,7 @@ export interface ClusterToolContext {
   /** The cluster directory, as an absolute path. */
   readonly directory: string;
   readonly settings: SettingsConfig<typeof clusterToolSettings>;
-  /** The properties of the components that a command launches or connects. */
+  /** The configuration properties for the components that a command launches or connects to. */
   readonly properties: Readonly<Record<string, string | undefined>>;
   readonly credentials: Pick<ClusterBackupDependencies, 'clusterArchive' | 'credentialsSupplier'>;
   readonly print: Print;
@@ -49,7 +49,7 @@ export function limitMs({ settings }: ClusterToolContext, minMs: number): number
   return Math.max(minMs, settings.timeoutNs / NS_PER_MS);
 }
 
-/** Calls `probe` until it returns something. @returns undefined on a timeout. */
+/** Polls `probe` until it returns a value other than undefined. @returns that value, or undefined on a timeout. */
 export async function waitFor<Result>(
   { platform, signal }: ClusterToolContext,
   timeoutMs: number,
@@ -84,7 +84,9 @@ export async function runTask<Result>(
   }
 }
 
-/** Runs a file I/O task. It pauses only for syncs, and periodically so that the process can handle signals. */
+/**
+ * Runs a file I/O task. Yields to the event loop only during disk syncs, and periodically so that signals are handled.
+ */
 export async function runDiskTask<Result>(
   { platform, signal }: ClusterToolContext,
   task: Task<Result>,
@@ -114,7 +116,7 @@ export function serviceModuleOf({ platform: { files } }: ClusterToolContext, arg
   return PACKAGE_NAME.test(argument) && files.kind(argument) !== 'file' ? argument : files.canonical(argument);
 }
 
-/** Fields as Java Aeron prints them: `a=1, b=[2, 3]`. */
+/** Formats fields as Java Aeron prints them: `a=1, b=[2, 3]`. */
 export function fieldsText(fields: object, separator = ', '): string {
   return Object.entries(fields)
     .map(([name, value]) => printable(`${name}=${Array.isArray(value) ? `[${value.join(', ')}]` : value}`))
@@ -128,7 +130,7 @@ export const clusterToolSettings = settingsTable({
   timeoutNs: duration({
     property: 'aeron.cluster.tool.timeout',
     default: '0',
-    doc: "Timeout for a starting node to create its mark file. A larger value also extends the timeouts for a node's responses, and for an election or a snapshot to finish.",
+    doc: "How long the tool waits for a starting node to create its mark file. A large value also extends how long it waits for a node's response, an election or a snapshot.",
   }),
   isDryRun: boolean({ default: false, doc: 'Only print what the command would do.' }),
   follow: boolean({ default: false, doc: 'Keep copying until the tool is stopped.' }),
@@ -138,14 +140,16 @@ export const clusterToolSettings = settingsTable({
   archiveDirectoryName: text({
     doc: 'Archive directory of a member, or of a ClusterBackup mirror. Unset: the directory named archive in or next to the cluster directory.',
   }),
-  to: text({ doc: 'Stop at this log position. A restore also accepts a time, such as 2030-01-31T14:05:00Z.' }),
+  to: text({
+    doc: 'Stop at this log position. The restore command also accepts a time, such as 2030-01-31T14:05:00Z.',
+  }),
   pointId: integer({ min: 1, doc: 'The restore point, as shown by list-points. Unset: the newest.' }),
   keepLast: integer({ min: 1, doc: 'Retain this many of the newest restore points, and delete the others.' }),
   keepWithinMs: durationInMs({
-    doc: 'Retain the restore points that are at most this much older than the newest one, such as 14d, and delete the others.',
+    doc: 'Retain the restore points that are at most this much older than the newest one, and delete the others. Example: 14d.',
   }),
   acceptedIncarnation: text({
-    doc: 'Id of a cluster incarnation to back up even though the last restore point is from another incarnation, as after a restore.',
+    doc: 'Allow a backup of the cluster incarnation with this id, although the last restore point is from a different incarnation. Needed after a restore, for example.',
   }),
   droppedIncarnation: text({ doc: 'Delete all restore points of this earlier cluster incarnation.' }),
   isQuick: boolean({

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `verify-backup`: reads all parts. Then the real services load and replay a scratch copy of a restore point. */
+/** The `verify-backup` command. It reads all backup parts, then runs the given services on a temporary restore. */
 import type { AeronArchive } from '@aeron/archive/low-level';
 import { addDescribedCounter } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
@@ -49,7 +49,8 @@ export async function verifyBackup(context: ClusterToolContext, serviceModules: 
 }
 
 /**
- * Reads each part once. @returns the number of restore points. @throws AeronError if a part or a manifest is corrupt.
+ * Verifies each backup part once. @returns the number of restore points. @throws AeronError if a part or a manifest is
+ * corrupt.
  */
 async function readParts(context: ClusterToolContext, backup: BackupDirectory): Promise<number> {
   const { pointId } = context.settings;
@@ -77,10 +78,10 @@ async function readParts(context: ClusterToolContext, backup: BackupDirectory): 
   const details = `corruptPoints=[${[...unreadableIds, ...idsOf(true)]}] intactPoints=[${idsOf(false)}]`;
   const advice =
     idsOf(true).length > 0
-      ? 'Run backup again. It creates an intact restore point, and repairs the files that older restore points share with the new one. Other corruption remains until its restore point is pruned'
+      ? 'Run backup again. It creates an intact restore point, and repairs the files that older restore points share with the new one. Any other corrupt file remains until the restore points that use it are pruned'
       : corrupt.size > 0
-        ? "The corruption precedes a restore point's snapshot, so only a restore with --to can need that data"
-        : 'The other restore points do not need that manifest';
+        ? "The corrupt data is older than a restore point's snapshot, so only a restore with --to can need it"
+        : 'The intact restore points are not affected by the corrupt manifest';
   throw new AeronError('FILE_ACCESS', `${details}. ${advice}`);
 }
 
@@ -109,7 +110,7 @@ async function replayPoint(
   }
 }
 
-/** Returns the configured version. Without one, the modules count as the version that wrote the backup. */
+/** Returns the configured application version. The default is the version that wrote the backup. */
 function versionToVerify({ platform, properties }: ClusterToolContext, writerVersion: number): number {
   const property = 'aeron.cluster.app.version';
   return resolveSettings(directorySettings, {
@@ -155,8 +156,8 @@ async function runServices(
   }
 }
 
-// Stands in for a consensus module: it lets services load a snapshot and follow a replay of the log. A real module
-// would elect itself, and would then tell the clients of the live cluster that their sessions are closed.
+// Stands in for a consensus module: it lets services load a snapshot and follow a replay of the log. A real consensus
+// module would elect itself leader, and would then tell the clients of the live cluster that their sessions are closed.
 
 /** Resolves when all services have reached the end of the log, and have stopped. */
 async function replayToServices(
@@ -201,7 +202,7 @@ async function replayToServices(
       logChannel: ChannelUri.addSessionId(replayChannel, image.sessionId),
     });
     await wait(() => acks.take());
-    subscription.close(); // until now, this subscription kept the replay from advancing
+    subscription.close(); // this unread subscription paused the replay until the services had joined it
   }
   let hasExited = false;
   void Promise.allSettled(containers.map(({ closed }) => closed)).then(() => {

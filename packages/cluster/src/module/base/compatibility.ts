@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Checks that a log, a snapshot or another member uses the same format as this member. */
+/** Checks that the time unit and application version of a log, a snapshot or a peer are compatible with this member. */
 
 import { ClusterTimeUnit } from '@aeron/codecs/internal-cluster';
 import { AgentTerminationError } from '@aeron/core';
@@ -10,7 +10,7 @@ import { enumNames } from '../../protocol/enum-names.ts';
 
 export type EntryFormat = Pick<ConsensusModuleConfig, 'appVersion' | 'appVersionValidator' | 'timeUnit'>;
 
-/** The format as messages encode it. */
+/** The application version and time unit, as encoded in a log entry, a snapshot or a message. */
 interface FoundFormat {
   readonly appVersion: number;
   readonly timeUnit: number;

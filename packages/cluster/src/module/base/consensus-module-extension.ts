@@ -32,8 +32,8 @@ export interface ConsensusModuleExtension {
     snapshot: (readonly Buffer[] & { readonly version: string }) | undefined,
   ): void;
   /**
-   * Called when the leader receives a message. The authenticator does not guard this call, so any sender that can reach
-   * the ingress channel can send such a message. Check the message, and do not change the replicated state here.
+   * Called when the leader receives a message. The sender is not authenticated, so the message can come from anyone who
+   * can reach the ingress channel. Validate the message, and do not change the replicated state here.
    *
    * @returns false to get the same message again, for example when `append` is back pressured.
    */
@@ -43,17 +43,19 @@ export interface ConsensusModuleExtension {
    * leader.
    */
   onLogMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): void;
-  /** Called when a session is opened in the log. */
+  /** Called when the log entry that opens a session is applied. */
   onSessionOpened?(clusterSessionId: number): void;
-  /** Called when a session is closed in the log. */
+  /** Called when the log entry that closes a session is applied. */
   onSessionClosed?(clusterSessionId: number, reason: SessionCloseReason): void;
-  /** Called when a new leadership term starts in the log. */
+  /** Called when the first log entry of a new leadership term is applied. */
   onNewLeadershipTerm?(leadershipTermId: number): void;
   /** Called when an election completes. This member is now the leader or a follower. */
   onElectionComplete?(role: ClusterRole): void;
   /** Called when an election starts. Messages that have not reached `onLogMessage` may be lost. */
   onPrepareForNewLeadership?(): void;
-  /** Writes a snapshot. @returns the state as messages. The log is paused until they are stored. */
+  /**
+   * Takes a snapshot. @returns the extension's state as a sequence of messages. The log pauses until they are stored.
+   */
   onTakeSnapshot?(): Iterable<Uint8Array>;
   /** Called in each duty cycle. @returns the work count. */
   doWork?(nowNs: number): number;
@@ -65,19 +67,19 @@ export interface ConsensusModuleExtension {
   close?(): void;
 }
 
-/** The consensus module as its extension sees it. @source aeron-cluster/ConsensusModuleControl */
+/** The API of the consensus module that an extension may call. @source aeron-cluster/ConsensusModuleControl */
 export interface ConsensusModuleControl {
-  /** All settings, with the cluster id, the members and the time unit. */
+  /** All settings of the consensus module, including the cluster id, the members and the time unit. */
   readonly config: ConsensusModuleConfig;
   /** The module's client of the media driver. */
   readonly aeron: Aeron;
-  /** The extension's own client of this member's archive. The module closes it. */
+  /** A client of this member's archive, dedicated to the extension. The consensus module closes it. */
   readonly archive: AeronArchive;
   readonly authorisationService: AuthorisationService;
   readonly commitPositionCounterId: number;
   /**
-   * The time on this member's clock, in the cluster's time unit. Members have different clocks, so the replicated state
-   * may use a time only after it has gone through the log in a message.
+   * The time on this member's clock, in the cluster's time unit. The members' clocks differ, so do not use this time
+   * directly in the replicated state. Append it to the log in a message first.
    */
   time(): number;
   /**
@@ -99,7 +101,7 @@ export interface ConsensusModuleControl {
    * has an authenticator and loaded the session from a snapshot.
    */
   principalOf(clusterSessionId: number): Uint8Array | undefined;
-  /** Closes a session. `onSessionClosed` follows, through the log. */
+  /** Closes a session. `onSessionClosed` is called when the resulting log entry is applied. */
   closeSession(clusterSessionId: number): void;
 }
 

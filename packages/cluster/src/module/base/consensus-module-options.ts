@@ -36,7 +36,7 @@ import { type AppVersionValidator, withAppVersionValidator } from '../../config/
 import { type ClusterClock, checkClusterClock } from '../../state/supplied-clock.ts';
 import type { ConsensusModuleExtension } from './consensus-module-extension.ts';
 
-/** The options that are code, not data. */
+/** The options whose values are objects or functions, plus the threading mode. */
 export interface ConsensusModuleDependencies extends ServerDependencies {
   /**
    * How the module runs in the calling thread. With `cooperative` (the default), it shares the thread's event loop.

@@ -30,19 +30,21 @@ export class ControlToggle {
   readonly #counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>;
 
   #isHeld = false;
-  /** The current request, if the member made it itself or `takeOperatorRequest` has already returned it. */
+  /**
+   * The current request, if `takeOperatorRequest` must skip it: it was already returned, or the member made it itself.
+   */
   #seenAction: ControlAction | undefined;
 
   constructor(counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>) {
     this.#counter = counter;
   }
 
-  /** The requested action. It stays until `reset`. */
+  /** The requested action, if any. It remains set until `reset`. */
   get requested(): ControlAction | undefined {
     return this.#isHeld ? undefined : NAMES.get(this.#counter.get());
   }
 
-  /** Returns a request made by a tool, at most once. */
+  /** Returns the action that a tool has requested. Each request is returned only once. */
   takeOperatorRequest(): ControlAction | undefined {
     const action = this.requested === this.#seenAction ? undefined : this.requested;
     this.#seenAction = action ?? this.#seenAction;
@@ -71,7 +73,7 @@ export class ControlToggle {
     }
   }
 
-  /** Rejects requests, because the member is not the leader. */
+  /** Makes the counter reject requests. Call it when the member is no longer the leader. */
   deactivate(): void {
     this.#isHeld = false;
     this.#counter.set(INACTIVE);

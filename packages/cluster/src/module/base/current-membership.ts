@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The members of the cluster as this member stored them. All parts of the consensus module get them from here. A
- * service has its own view of them, in `service/membership.ts`.
+ * The cluster membership that this member has stored. It is the only source of membership in the consensus module. A
+ * service keeps a separate copy, in `service/membership.ts`.
  */
 
 import { AeronError } from '@aeron/core';
@@ -40,8 +40,8 @@ export class CurrentMembership {
   }
 
   /**
-   * The members among which a repair counts its quorums: the other voters and this member. Even a standby counts
-   * itself, because it may have been promoted and voted before it lost its disk.
+   * The ids of the members that count for a quorum during a repair: the other voters and this member. Even a standby
+   * counts itself, because it may have been promoted, and may have voted, before it lost its disk.
    */
   get repairIds(): readonly number[] {
     return [...this.voters.otherIds, this.memberId].sort((left, right) => left - right);
@@ -70,7 +70,8 @@ export class CurrentMembership {
   }
 
   /**
-   * Stores a configuration. Addresses that are newer in the current configuration are kept; see `mergeAddresses`.
+   * Stores a configuration. If the current configuration has a newer address for a member, that address is kept; see
+   * `mergeAddresses`.
    *
    * @param addTerm adds a term to the recording log in the same step. That step blocks for one sync.
    */

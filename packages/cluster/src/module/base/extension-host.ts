@@ -62,14 +62,14 @@ interface ExtensionHostDependencies {
 export class ExtensionHost {
   /** Receives each fragment of the committed log once. */
   readonly onLogFragment: FragmentHandler;
-  /** The snapshot that the member loaded for `start`. */
+  /** The snapshot that the member has loaded. `start` passes it to the extension's `onStart`. */
   #snapshot: (readonly Buffer[] & { readonly version: string }) | undefined;
   readonly #extension: ConsensusModuleExtension;
   readonly #dependencies: ExtensionHostDependencies;
   #subscription: PendingResource<Subscription> | undefined;
   #ownLog: Image | undefined;
   #archive: AeronArchive | undefined;
-  /** The position of a pending snapshot or termination, to acknowledge once the extension has read up to it. */
+  /** The log position of a pending snapshot or termination. It is acknowledged once the extension has read up to it. */
   #ackPosition: number | undefined;
 
   constructor(extension: ConsensusModuleExtension, dependencies: ExtensionHostDependencies) {
@@ -220,7 +220,8 @@ export class ExtensionHost {
   snapshotVersions(): SnapshotVersions {
     const { minReaderVersion } = this.#extension;
     if (typeof minReaderVersion === 'function') {
-      // The module can't hold an extension's responses until a marker is committed.
+      // A function would require delaying responses until a `MinReaderMarker` is committed, which only services
+      // support.
       throw new AeronError('INVALID_ARGUMENT', "an extension's minReaderVersion must be a version, not a function");
     }
     return declaredVersions(this.#dependencies.config.appVersion, this.#extension);

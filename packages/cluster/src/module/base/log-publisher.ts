@@ -34,13 +34,13 @@ export interface NewTermEntry {
 }
 
 export class LogPublisher {
-  /** Undefined while the member is not the leader. */
+  /** The log publication. It is undefined while the member is not the leader. */
   publication: ExclusivePublication | undefined;
-  /** End of the last entry that was appended. */
+  /** The end position of the last entry that was appended. */
   endPosition = 0;
   /** The number of entries that were appended since this member started. */
   entryCount = 0;
-  /** How many of these entries are not messages, such as timer events and session events. */
+  /** The number of appended entries that are not session messages, such as timer events and session events. */
   eventCount = 0;
   readonly #batch = new SessionBatch();
   readonly #claim = new BufferClaim();
@@ -70,7 +70,9 @@ export class LogPublisher {
     return this.#onResult(result);
   }
 
-  /** Appends a batch of messages with the header of the last `appendMessage`. @returns how many were appended. */
+  /**
+   * Appends a batch of messages, reusing the session header of the last `appendMessage`. @returns the number appended.
+   */
   appendBatch(buffer: AtomicBuffer, { offsets, lengths }: MessageBatchScanner, count: number): number {
     const { publication } = this;
     if (publication === undefined) {
@@ -149,7 +151,7 @@ export class LogPublisher {
     return logPosition;
   }
 
-  /** Claims space for an entry. @returns its end position, which some entries contain. */
+  /** Claims space for an entry. @returns the entry's end position, which some entry types store as a field. */
   #tryClaim(length: number): number | undefined {
     let result = ADMIN_ACTION;
     for (let attempt = 0; result === ADMIN_ACTION && attempt < ATTEMPTS; attempt++) {
@@ -186,7 +188,7 @@ export class LogPublisher {
 function throwUnusable(): never {
   throw new AeronError(
     'MAX_POSITION_EXCEEDED',
-    'the log reached its maximum position. To start a new log from the newest snapshot, losing the calls after it, ' +
+    'the log reached its maximum position. To start a new log from the newest snapshot (this discards all later entries), ' +
       'stop all members, and run on each member that has the snapshot: cluster-tool CLUSTER_DIR seed-recording-log-from-snapshot',
   );
 }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Decides when a leader appends the rollback markers of its services. See docs/internals/recovery.md#rollback. */
+/**
+ * Decides when a leader appends version markers: log entries that record the oldest service version that may replay the
+ * log. See docs/internals/recovery.md#rollback.
+ */
 import type { MinReaderMarkerFields } from '@aeron/codecs/internal-cluster';
 import { BASELINE_POSITION, FIRST_VERSION } from '../../config/snapshot-versions.ts';
 
@@ -16,7 +19,9 @@ interface LeaderState {
 }
 
 export class MarkerRequests {
-  /** The baseline of each service, by service id. */
+  /**
+   * Each service's baseline marker, which has the `minReaderVersion` that its release starts with. Keyed by service id.
+   */
   readonly #baselines = new Map<number, MinReaderMarkerFields>();
   /** The markers to append in the current term. */
   #requests: MinReaderMarkerFields[] = [];
@@ -51,13 +56,13 @@ export class MarkerRequests {
     return count;
   }
 
-  /** Whether the leader has a marker that is due, but not committed yet. */
+  /** Whether the leader has a marker that is ready to append, or appended but not committed yet. */
   hasUncommitted({ leadershipTermId, commitPosition }: LeaderState, oldestAppVersion: number): boolean {
     this.#enterTerm(leadershipTermId);
     return this.#endPosition > commitPosition || this.#requests.some((marker) => isDue(marker, oldestAppVersion));
   }
 
-  /** Requests the baselines again in each term, because an election may truncate an uncommitted marker. */
+  /** Queues the baseline markers again in each new term, because an election may truncate an uncommitted marker. */
   #enterTerm(leadershipTermId: number): void {
     if (leadershipTermId !== this.#leadershipTermId) {
       const baselines = [...this.#baselines.values()].filter(
@@ -71,7 +76,7 @@ export class MarkerRequests {
   }
 }
 
-/** A baseline waits for the end of a rolling upgrade, because its marker stops the older members. */
+/** A baseline marker must wait until a rolling upgrade is complete, because it stops members with an older version. */
 function isDue({ logPosition, minReaderVersion }: MinReaderMarkerFields, oldestAppVersion: number): boolean {
   return logPosition !== BASELINE_POSITION || oldestAppVersion >= minReaderVersion;
 }

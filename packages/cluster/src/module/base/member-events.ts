@@ -46,7 +46,7 @@ export function logEvent<Name extends keyof Rows>(
   }
 }
 
-/** Logs a message of another member. Allocates nothing if its event is off. */
+/** Logs a message received from another member. Allocates nothing if that event is disabled. */
 function logReceived(origin: EventOrigin, message: MemberMessage): void {
   const name = MESSAGE_EVENTS[message.type];
   if (name !== undefined && origin.events.isOn[name]) {
@@ -73,7 +73,7 @@ function renamedFields(message: MemberMessage): object {
   }
 }
 
-/** Java Aeron's states of a session. */
+/** The session states, as named in Java Aeron. */
 export type SessionState = 'CONNECTING' | 'CONNECTED' | 'CHALLENGED' | 'AUTHENTICATED' | 'REJECTED' | 'OPEN' | 'CLOSED';
 
 export function logSessionState(
@@ -95,7 +95,10 @@ export class RuleEvents {
   readonly #dependencies: RuleEventDependencies;
   readonly #view: ConsensusView;
   #role: Role = 'FOLLOWER';
-  /** The election state as of the last effect. The view already shows the state at the end of the step. */
+  /**
+   * The election state as of the last effect. `#view` can't be used, as it already shows the state after the whole
+   * step.
+   */
   #state: ElectionState = 'INIT';
   #leaderPosition = NULL_VALUE;
 

@@ -33,14 +33,14 @@ export interface ModuleDependencies {
   readonly addresses: Readonly<Pick<AddressCheck, 'firstError'>>;
   readonly pauses: PauseMonitor;
   readonly events: ClusterEvents;
-  /** Set if and only if there are no services. */
+  /** The consensus module extension. It is set if and only if there are no services. */
   readonly extension?: ExtensionHost | undefined;
-  /** Receives errors that have no caller, and errors that operators must see. */
+  /** Receives errors that can't be thrown to a caller, and errors that operators must see. */
   readonly onError: ErrorHandler;
   readonly logger: ComponentLogger;
 }
 
-/** The free bytes for the archive or for the files of the services, whichever is less. */
+/** The free disk space in the archive's directory or in the service files directory, whichever is less. */
 export function usableDiskBytes({ config, platform: { files } }: ModuleDependencies): number {
   const filesRoot = serviceFilesRoot(config.servicesDirectoryName);
   return Math.min(

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The actions that the authorisation service checks for each ingress request. The handler of a new request does not
- * compile until the request has a row here.
+ * The actions that the authorisation service checks for each ingress request. The type checker requires a row here for
+ * every request type that has a handler.
  */
 import type { AuthorisationService } from '@aeron/client/low-level';
 import { AdminRequestType, CLUSTER_SCHEMA } from '@aeron/codecs/internal-cluster';
 
-/** The type of the admin request that changes the members. Java Aeron defines only the type 0. */
+/** The `AdminRequest` type for a membership change. Java Aeron defines only type 0 (snapshot). */
 export const CHANGE_MEMBERS = 1000;
 
 type MessageName = keyof typeof CLUSTER_SCHEMA.messages;
@@ -15,11 +15,12 @@ type Action = readonly [message: MessageName, type?: number];
 const SNAPSHOT: Action = ['AdminRequest', AdminRequestType.SNAPSHOT];
 
 /**
- * Each of this implementation's own requests also requires the closest Java Aeron action, so that a deny-list written
- * for Java covers it. A membership change needs an extra action, so that the snapshot permission does not grant it.
+ * A request that Java Aeron does not have also requires the most similar Java Aeron action, so that a deny-list written
+ * for Java covers it. A membership change requires a second action, so that the snapshot permission alone does not
+ * allow it.
  */
 const ACTIONS = {
-  // As in Java Aeron, only the authenticator decides about sessions.
+  // As in Java Aeron, session requests need no authorisation. Only the authenticator checks them.
   SessionConnectRequest: [],
   ChallengeResponse: [],
   SessionKeepAlive: [],
@@ -28,7 +29,8 @@ const ACTIONS = {
 
   AdminRequest: [SNAPSHOT],
   MemberRequest: [SNAPSHOT, ['AdminRequest', CHANGE_MEMBERS]],
-  MemberJoinRequest: [SNAPSHOT, ['BackupQuery'], ['MemberJoinRequest']], // A member gets all data, as a backup does.
+  // A joining member receives all data, as a backup does.
+  MemberJoinRequest: [SNAPSHOT, ['BackupQuery'], ['MemberJoinRequest']],
 } as const satisfies { readonly [Name in MessageName]?: readonly Action[] };
 
 export type IngressRequestName = keyof typeof ACTIONS;

@@ -12,7 +12,10 @@ export interface ServiceAck {
   readonly serviceId: number;
   readonly ackId: number;
   readonly logPosition: number;
-  /** The recording id after a snapshot, or the service's client id after its start; otherwise, or on failure, -1. */
+  /**
+   * The snapshot's recording id after a snapshot, or the service's client id after startup. Otherwise, or on failure,
+   * -1.
+   */
   readonly relevantId: number;
 }
 
@@ -38,9 +41,9 @@ export class ServiceAcks {
   readonly #writtenSnapshots: readonly WrittenSnapshot[][];
   readonly #queues: readonly ServiceAck[][];
   #nextAckId = 0;
-  /** The number of expected acknowledgements that are no longer awaited. */
+  /** The number of upcoming acknowledgements to drop, because the tasks that waited for them were cancelled. */
   #abandonedCount = 0;
-  /** Whether a task is waiting for the next acknowledgement. No other caller may take it then. */
+  /** Whether a task is waiting for the next acknowledgement. While it waits, no other caller may call `take`. */
   isAwaited = false;
 
   constructor(serviceCount: number) {
@@ -100,7 +103,7 @@ export class ServiceAcks {
 
   #takeNext(): CommonAck | undefined {
     if (this.#queues[0]?.length === 0) {
-      return undefined; // nearly every pass ends here, without allocating
+      return undefined; // the common case, which allocates nothing
     }
     const heads = this.#queues.map(([head]) => head);
     const acks = heads.filter((head) => head !== undefined);

@@ -55,7 +55,7 @@ export type ToolRequestHandlers = Pick<
   'TransferLeadershipRequest' | 'PurgeRequest' | 'MemberRequest'
 >;
 
-/** Receives the services' cost reports and validation results, which admission needs. */
+/** Receives the services' cost reports and validation results, which the leader's admission control needs. */
 export interface CostListener {
   onCosts(costs: ServiceCostsFields): void;
   onValidated(clusterSessionId: number, queryId: number, isAccepted: boolean): void;
@@ -71,27 +71,30 @@ interface ClientHandlers {
 export type ServiceRouter = SbeRouter<typeof CLUSTER_SCHEMA.messages, { readonly end: number }, ControlledAction>;
 
 export class ServiceLink {
-  /** Whether all services report what their work costs. Java services do not. */
+  /** Whether all services report the cost of their work for admission control. Java services do not. */
   reportsCosts = false;
-  /** The service's capabilities. With several services both stay false, because messages don't name their service. */
+  /** The service's capabilities. With several services, both stay false, because a client message names no service. */
   capabilities = { validates: false, hasTypedCalls: false };
-  /** The recent cost of each kind of typed call, in ns. */
+  /** The recent duration of each kind of typed call, in ns. */
   readonly callCosts = new Map<number, number>();
-  /** Per service id, the log position of the oldest deleted file that is kept on disk until `ReleaseFiles`. */
+  /**
+   * By service id, the log position of the oldest file that the service deleted, but that stays on disk until
+   * `ReleaseFiles`.
+   */
   readonly deletedFilePositions = new Map<number, number>();
-  /** The pending requests to rewrite files. */
+  /** The services' pending requests to rewrite their files. */
   readonly rewriteRequests: RewriteRequestFields[] = [];
   readonly markers = new MarkerRequests();
   readonly #publication: ExclusivePublication;
   readonly #subscription: Subscription;
   readonly #writer = new MessageWriter();
-  /** The argument of the current `poll`. */
+  /** The router that was passed to the current `poll` call. */
   #router!: ServiceRouter;
   readonly #assembler = new ControlledFragmentAssembler(
     (buffer, offset, length) =>
       this.#router.route(buffer, offset, length, { end: offset + length }) ?? ControlledAction.CONTINUE,
   );
-  /** The posted messages that have not been sent yet, in order. */
+  /** The messages that `post` has queued and that have not been sent yet, in order. */
   readonly #offerQueue: (() => boolean)[] = [];
   readonly #queryServiceIds = new Set<number>();
   readonly #readerServiceIds = new Set<number>();
@@ -166,7 +169,7 @@ export class ServiceLink {
       },
       ServiceAck: (ack) => {
         handlers.ServiceAck?.(ack);
-        return ControlledAction.BREAK; // the module acts on it before it reads further
+        return ControlledAction.BREAK; // handle the acknowledgement before reading more messages
       },
     });
   }
@@ -176,17 +179,17 @@ export class ServiceLink {
     return this.#publication.maxMessageLength;
   }
 
-  /** Whether all services have `onQuery`. That is required, because a query does not name its service. */
+  /** Whether all services implement `onQuery`. All of them must, because a query does not name its service. */
   get acceptsQueries(): boolean {
     return this.#serviceCount > 0 && this.#queryServiceIds.size === this.#serviceCount;
   }
 
-  /** Sends a query. @returns false if the services are back pressured, or posted messages are still queued. */
+  /** Sends a query. @returns false if the stream is back pressured, or messages from `post` are still queued. */
   sendQuery(query: SessionQueryFields): boolean {
     return this.#offerQueue.length === 0 && this.send('SessionQuery', query);
   }
 
-  /** Like `sendQuery`. A large message is sent in chunks. */
+  /** Sends a validation request, in chunks if it is large. @returns false in the same cases as `sendQuery`. */
   sendValidation(request: Omit<ValidationRequestFields, 'isLast'>): boolean {
     if (request.payload.length <= CHUNK_LENGTH || !this.isFlushed) {
       return this.isFlushed && this.send('ValidationRequest', { ...request, isLast: true });
@@ -197,12 +200,12 @@ export class ServiceLink {
     return true;
   }
 
-  /** Like `acceptsQueries`, for `onStandbyQuery`. */
+  /** Whether all services implement `onStandbyQuery`, so that this standby can serve read-only sessions. */
   get acceptsReaders(): boolean {
     return this.#serviceCount > 0 && this.#readerServiceIds.size === this.#serviceCount;
   }
 
-  /** Like `send`, but it fails while posted messages are waiting, and it leaves some free space in the stream. */
+  /** Sends a message for a read-only session. Returns false while messages are queued or the stream is nearly full. */
   sendForReader<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): boolean {
     return this.#hasCapacityForReader() && this.send(name, fields);
   }
@@ -225,7 +228,7 @@ export class ServiceLink {
     return true;
   }
 
-  /** Whether all posted messages were sent. */
+  /** Whether all messages that `post` queued have been sent. */
   get isFlushed(): boolean {
     return this.#offerQueue.length === 0;
   }
@@ -235,7 +238,7 @@ export class ServiceLink {
     this.#subscription.wakeSource.registerJob(job);
   }
 
-  /** Sends the posted messages, and reads requests. @returns the number of fragments read. */
+  /** Sends the queued messages, and reads requests. @returns the number of fragments read. */
   poll(router: ServiceRouter): number {
     this.#router = router;
     while (this.#offerQueue[0]?.() === true) {

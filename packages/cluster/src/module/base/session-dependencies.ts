@@ -28,8 +28,8 @@ export interface ClientDependencies extends SessionDependencies {
 }
 
 /**
- * The dependencies of the components that open and close sessions. For the sessions of its readers, a standby supplies
- * substitutes for view, state and publisher.
+ * The dependencies of the components that open and close sessions. For read-only sessions, a standby passes its own
+ * implementations of `view`, `state` and `publisher`.
  */
 export interface HostDependencies extends Omit<ClientDependencies, 'publisher' | 'state' | 'view'> {
   readonly view: Pick<ConsensusView, 'commitPosition' | 'isAppending' | 'leaderMemberId' | 'leadershipTermId' | 'role'>;
@@ -40,7 +40,7 @@ export interface HostDependencies extends Omit<ClientDependencies, 'publisher' |
 
 type SessionEventFields = ClusterMessageFields<'SessionEvent'>;
 
-/** Builds a SessionEvent, with the fields that all of them share. */
+/** Builds a SessionEvent from `fields`, and adds the fields that are the same in every such event. */
 export function sessionEvent(
   { config, view }: Pick<HostDependencies, 'config' | 'view'>,
   fields: Pick<SessionEventFields, 'clusterSessionId' | 'correlationId' | 'code' | 'detail'>,
@@ -54,7 +54,7 @@ export function sessionEvent(
   };
 }
 
-/** The incarnation as clients know it. A cluster with Java members has none. */
+/** The incarnation id in the string form that clients see. Undefined in a cluster with Java members. */
 export function ownIncarnationId({ memberFiles }: Pick<HostDependencies, 'memberFiles'>): string | undefined {
   const { incarnationId = NO_INCARNATION } = memberFiles.record;
   return incarnationId === NO_INCARNATION ? undefined : incarnationText(incarnationId);
@@ -69,12 +69,14 @@ export function clusterInfo(dependencies: HostDependencies, correlationId: numbe
   return isSessionSecret(correlationId) ? withIncarnationId(endpoints, ownIncarnationId(dependencies)) : endpoints;
 }
 
-/** The minimum session count for per-peer limits. Even a small cluster must reject or replace many clients. */
+/**
+ * The per-peer limits assume at least this many sessions, as even a small cluster must reject or replace many clients.
+ */
 const MIN_PLANNED_SESSIONS = 100;
 
 /**
- * The per-peer limit on images and on concurrent connect requests. It is two per session, because a disconnected client
- * still counts for some seconds after it has reconnected.
+ * The per-peer limit on images and on concurrent connect requests. It allows two per session, because a client's old
+ * connection is still counted for some seconds after it reconnects.
  */
 export function peerLimits({ peerMaxSessions = 0 }: SessionDependencies['config']): number {
   return 2 * Math.max(peerMaxSessions, MIN_PLANNED_SESSIONS);

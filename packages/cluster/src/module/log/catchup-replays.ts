@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Replays of the log by which a leader brings followers up to date. */
+/** The replays of the leader's log from which followers catch up. */
 
 import { stopReplay } from '@aeron/archive/internal';
 import type { ArchiveRequest, ArchiveSession } from '@aeron/archive/low-level';
@@ -19,7 +19,9 @@ export class CatchupReplays {
   readonly #inbox: Contacts;
   readonly #onFailed: (memberId: number) => void;
   readonly #requests = new Map<number, ArchiveRequest>();
-  /** The last stopped request for each follower. Until the archive responds, its publication may still appear. */
+  /**
+   * The last stopped replay request of each follower. The archive may still create its publication until it responds.
+   */
   readonly #stoppedRequests = new Map<number, ArchiveRequest>();
 
   /** @param onFailed called when a replay can't start yet, or fails. */
@@ -48,7 +50,7 @@ export class CatchupReplays {
     const onFailure = (error: unknown): void => {
       if (this.#requests.get(memberId) === request) {
         this.#requests.delete(memberId);
-        // Don't report the error if the follower stopped, because its replay then never connects.
+        // Don't report the error if the follower has shut down, because the replay can't connect in that case.
         if (this.#inbox.lastContact(memberId)?.hasStopped !== true) {
           onError(toError(error));
         }

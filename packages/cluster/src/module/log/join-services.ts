@@ -6,7 +6,7 @@ import type { CommonAck, ServiceAcks } from '../base/service-acks.ts';
 import type { ServiceLog } from '../base/service-link.ts';
 import type { LogDependencies } from './log-dependencies.ts';
 
-/** The limit for a log whose end is unknown. */
+/** The `maxPosition` of a log whose end is unknown. */
 export const NO_LIMIT = Number.MAX_SAFE_INTEGER;
 
 /** Makes the services join a log. @throws AeronError if a service acknowledges a different position. */

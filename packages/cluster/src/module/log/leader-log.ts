@@ -50,7 +50,7 @@ export function updateLogDestinations({ config, membership, streams }: LogDepend
   }
 }
 
-/** Starts recording the leader's log, and only then lets the services join, so that they read nothing unrecorded. */
+/** Starts recording the leader's log before the services join it, so that they never read an unrecorded entry. */
 export function* joinLogAsLeader(
   dependencies: LogDependencies,
   { position, isStartup }: JoinLogAsLeader,

@@ -17,8 +17,8 @@ const RETRY_DELAY_NS = 20_000_000;
 const RETRY_LIMIT_NS = 1_000_000_000;
 
 /**
- * A follower's default `rcv-backlog`: how much unread log the follower accepts. Services read only committed entries,
- * so without a backlog each commit could cover only one receiver window.
+ * A follower's default `rcv-backlog`: how many unread bytes of the log it may buffer. Services read only committed
+ * entries, so without this buffer each commit could advance by at most one receiver window.
  */
 const LOG_BACKLOG = '4m';
 
@@ -34,7 +34,7 @@ export function formatOf({ initialTermId, termBufferLength, mtuLength }: LogForm
   return { initialTermId, termBufferLength, mtuLength };
 }
 
-/** The initial term of a new cluster's log. */
+/** The channel parameters that make a new cluster's log start at position 0. */
 const FIRST_TERM = { 'init-term-id': '0', 'term-id': '0', 'term-offset': '0' } as const;
 
 /** Whether the leader sends to each member separately, and not to a multicast group. */
@@ -58,7 +58,7 @@ export function publicationChannel(
   const uri = ChannelUri.parse(config.logChannel);
   uri.put('alias', 'log');
   uri.put('tags', tags.join());
-  uri.remove('session-id'); // The driver must choose a random id, by which backups tell terms apart.
+  uri.remove('session-id'); // The driver must choose a random id, which backups use to tell leadership terms apart.
   if (uri.isUdp) {
     uri.put('ssc', String(membership.voters.quorum === 1));
     if (hasDestinations(config)) {
@@ -80,7 +80,7 @@ export function publicationChannel(
   return uri.toString();
 }
 
-/** The channel by which the leader's archive finds the publication. Services read a spy of it. */
+/** The channel with which the leader's archive finds the log publication. Services read it with a spy subscription. */
 export function localLogChannel({ logChannel }: ConsensusModuleConfig, channelTag: number, sessionId: number): string {
   const { media } = ChannelUri.parse(logChannel);
   return `aeron:${media}?tags=${channelTag}|session-id=${sessionId}|alias=log`;
@@ -110,14 +110,14 @@ export function followerChannel(
   return uri.toString();
 }
 
-/** The destination for the leader's live log. */
+/** The destination channel on which a follower receives the leader's live log. */
 export function liveDestination(config: ConsensusModuleConfig): string {
   return hasDestinations(config)
     ? ChannelUri.createDestinationUri(config.logChannel, config.member.logEndpoint)
     : config.logChannel;
 }
 
-/** The destination for the leader's replay. */
+/** The destination channel on which a follower receives the leader's catch-up replay. */
 export function catchupDestination({ logChannel, member }: ConsensusModuleConfig): string {
   return ChannelUri.createDestinationUri(logChannel, member.catchupEndpoint);
 }
@@ -179,7 +179,10 @@ export class LogDestinations {
     }
   }
 
-  /** Removes all destinations. Call before closing the subscription, or archive and services keep sockets open. */
+  /**
+   * Removes all destinations. Call it before closing the subscription, or the archive and services keep the sockets
+   * open.
+   */
   closeAll(): void {
     for (const channel of this.#channels) {
       this.close(channel);

@@ -14,10 +14,10 @@ import type { ModuleLogReader } from './module-log-reader.ts';
 
 /** The member's publication or subscription of the current log. */
 export interface LogStreams {
-  /** The tag by which archive and services find the leader's publication. */
+  /** The channel tag with which the archive and the services find the leader's log publication. */
   channelTag: number;
   publication: ExclusivePublication | undefined;
-  /** The log endpoints to which that publication sends. */
+  /** The followers' log endpoints, to which `publication` sends. */
   logEndpoints: readonly string[];
   subscription: Subscription | undefined;
   readonly destinations: LogDestinations;
@@ -39,6 +39,6 @@ export interface LogDependencies extends ModuleDependencies {
   readonly catchupReplays: CatchupReplays;
   /** Passes an input to the consensus rules. */
   readonly submit: (input: Input) => void;
-  /** Rolls back what was appended after the position, and stops serving clients. */
+  /** Rolls back everything that was appended after `commitPosition`, and stops serving clients. */
   readonly rollBack: (commitPosition: number) => void;
 }

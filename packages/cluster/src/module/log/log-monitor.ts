@@ -9,7 +9,9 @@ import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { LocalStatus, LogAppended, LogFailed, LogProgress } from '../../consensus/inputs.ts';
 import type { LogDependencies } from './log-dependencies.ts';
 
-/** The minimum interval between gap checks. An idle driver updates the receiver position late, mimicking a gap. */
+/**
+ * The minimum interval between gap checks. An idle driver updates the receiver position late, which looks like a gap.
+ */
 const MIN_GAP_CHECK_INTERVAL_NS = 500_000_000;
 const LOG_ENDED = 'log disconnected from leader';
 
@@ -25,7 +27,7 @@ export class LogMonitor {
   #isLagging = false;
   #statusAtNs: number | undefined;
   #gapCheckedNs = Number.NEGATIVE_INFINITY;
-  /** Where the image had a gap at the last check. */
+  /** The position of the gap that the last check found in the image, if any. */
   #gapPosition: number | undefined;
 
   /**
@@ -38,7 +40,7 @@ export class LogMonitor {
     this.#polledPosition = polledPosition;
   }
 
-  /** @returns the recorded and the applied position, if either changed. */
+  /** Returns the positions up to which the log is recorded and applied, or undefined if neither has changed. */
   poll(): LogProgress | undefined {
     const { reader, recording } = this.#dependencies;
     if (recording.counterId !== this.#counterWatch.counterId) {
@@ -58,7 +60,7 @@ export class LogMonitor {
     return { type: 'logProgress', recordedPosition, polledPosition };
   }
 
-  /** @returns the end of the leader's log if that has changed. */
+  /** Returns the end position of the leader's log, or undefined if it has not changed since the last call. */
   pollAppended(): LogAppended | undefined {
     const publishedPosition = this.#dependencies.streams.publication?.position;
     if (publishedPosition === undefined || publishedPosition === this.#publishedPosition) {
@@ -86,7 +88,9 @@ export class LogMonitor {
     };
   }
 
-  /** Detects a stalled recording. @returns its position if it has not moved since the last call despite new data. */
+  /**
+   * Returns the recorded position if it has not advanced since the last call, although there is more data to record.
+   */
   pollLaggingPosition(): number | undefined {
     const { reader, recording, streams } = this.#dependencies;
     const { image } = reader;
@@ -136,9 +140,9 @@ export class LogMonitor {
   }
 
   /**
-   * Whether the image has a gap that the leader does not fill, because the data has left the leader's log buffer. Such
-   * an image never times out, because heartbeats still arrive. The follower must abandon the image, and catch up from
-   * the leader's archive.
+   * Whether the image has a gap that the leader does not fill, because the missing data is no longer in the leader's
+   * log buffer. Such an image never times out, because heartbeats still arrive. The follower must abandon the image,
+   * and catch up from the leader's archive.
    */
   #hasPersistentGap(image: Image, nowNs: number, view: ConsensusView): boolean {
     const { aeron, config, recording } = this.#dependencies;
@@ -177,11 +181,12 @@ export class LogMonitor {
 }
 
 /**
- * Whether `position` has left the leader's retransmit window. False during a catch-up, whose replay waits for the
- * follower.
+ * Whether `position` is too old for the leader to retransmit. Always false during a catch-up, because a replay waits
+ * for the follower.
  */
 function isBeyondRetransmit(view: ConsensusView, position: number, termLength: number): boolean {
-  // The resend window ends at what the leader's driver has sent, which can be half a term behind the leader's log.
+  // The retransmit window ends at the driver's send position, which can be half a term behind the end of the leader's
+  // log.
   const minSentPosition = (view.leaderPosition ?? 0) - termLength / 2;
   return view.electionState === 'CLOSED' && position < minSentPosition - resendWindowLength(termLength);
 }
@@ -194,8 +199,8 @@ export function publishCommitPosition(dependencies: LogDependencies, view: Conse
   const { counters, memberFiles, syncLevel = 0 } = dependencies;
   if (view.commitPosition > counters.commitPosition.get()) {
     if (syncLevel > 0) {
-      // Store the position before the services see it, so that after a restart the member knows that every entry that
-      // the services responded to is committed.
+      // Store the position before the services see it. After a restart, the member then knows that all entries that its
+      // services have responded to are committed.
       memberFiles.recordCommit(view.commitPosition);
     }
     counters.commitPosition.set(view.commitPosition);

@@ -32,14 +32,12 @@ import { appendTermEvent, joinLogAsLeader, openLogPublication } from './leader-l
 import { catchupDestination, followerChannel, liveDestination } from './log-channels.ts';
 import type { LogDependencies } from './log-dependencies.ts';
 
-// The steps by which a follower gets the leader's log, in order.
+// The log operations with which a follower receives the leader's log, in the order in which they run.
 
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 /** A replay that has data left sends a heartbeat every 100 ms, so it produces an image within this time. */
 const REPLAY_IMAGE_WAIT_NS = 350_000_000;
-/**
- * How long a finished replay lingers in Java's driver (two ticks of a 1 s timer). It produces no image in the meantime.
- */
+/** How long Java Aeron's driver keeps a finished replay (two ticks of a 1 s timer). That replay produces no image. */
 const REPLAY_LINGER_NS = 2_300_000_000;
 /** Wait for a lingering replay only if the follower was receiving a replay within this time. */
 const REPLAY_RECENT_NS = 10_000_000_000;
@@ -71,7 +69,7 @@ function* replicateLog(dependencies: LogDependencies, effect: ReplicateLog): Tas
   return { type: 'replicationEnded', position };
 }
 
-/** Subscribes to the leader's log, or first to a replay of it with the same session id. */
+/** Subscribes to the leader's live log. For a catch-up, subscribes to a replay of it, which has the same session id. */
 function* joinLogAsFollower(dependencies: LogDependencies, effect: JoinLogAsFollower): Task<LiveLogMissed | LogJoined> {
   const { config, platform, reader, recording, submit } = dependencies;
   const { logSessionId, position, isCatchup, isStartup } = effect;
@@ -163,9 +161,9 @@ function stopListening({ streams }: LogDependencies): void {
 }
 
 /**
- * Like `listen`, but first waits until no earlier replay sends to the destination, and discards its data. All replays
- * of a term use the log's session id, and a stopped replay lingers for some seconds. A Java leader would log errors if
- * it started the next replay during that time.
+ * Like `listen`, but first waits until all earlier replays to the destination have ended, and discards their data. All
+ * replays of a term use the log's session id, and a stopped replay lingers for some seconds. A Java leader would log
+ * errors if it started the next replay during that time.
  */
 function* listenAfterEarlierReplay(
   dependencies: LogDependencies,
@@ -186,7 +184,7 @@ function* listenAfterEarlierReplay(
     if (subscription.imageCount === 0 || startNs >= limitNs) {
       return subscription;
     }
-    // An image outlives its publication, so only a new subscription shows whether the replay is still there.
+    // An image outlives its publication, so only a new subscription shows whether the earlier replay is still sending.
     stopListening(dependencies);
   }
 }
@@ -307,8 +305,8 @@ function* closeLog(dependencies: LogDependencies, effect: CloseLog): Task<LogClo
 }
 
 /**
- * Replays a part of the member's own log. The module and the services read the same replay. The agent polls the reader,
- * just as it does for the log that a leader sends.
+ * Replays a range of the local log. The consensus module and the services read the same replay. This task does not poll
+ * `reader`. The agent polls it, as it does for a leader's live log.
  */
 function* replayLog(dependencies: LogDependencies, { position, stopPosition }: ReplayLog): Task<ReplayEnded> {
   const { archive, config, reader, recording } = dependencies;

@@ -27,7 +27,7 @@ export class LogRecording {
     this.#position = position;
   }
 
-  /** The format can change only while the log is empty. */
+  /** The stream parameters of the log, such as term length and MTU. They can change only while the log is empty. */
   get format(): LogFormat {
     return this.#format;
   }
@@ -64,15 +64,15 @@ export class LogRecording {
     this.#extension = undefined;
   }
 
-  /** Removes a suffix that the leader does not have. Call it only while nothing is recorded. */
+  /** Truncates the recording at `position`. Call it only while recording is stopped. */
   *truncate(position: number): Task<void> {
     yield* truncateRecording(this.#archive, this.recordingId, position);
     this.#position = position;
   }
 
   /**
-   * Makes the next `refresh` reread the format if the log is at position 0. Call it before a replication, which gives
-   * an empty recording the source's format, even if the replication fails.
+   * Makes the next `refresh` reread the format if the log is empty. Call it before a replication, because even a failed
+   * replication changes an empty recording's format to that of the source.
    */
   expectReplication(): void {
     this.#mayHaveNewFormat ||= this.#position === 0;

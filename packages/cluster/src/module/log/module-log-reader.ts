@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Applies the log to the state of a module that is not the leader, or that replays its own log.
+ * Applies log entries to the consensus module's state. It runs on a follower, and on any member that replays its log.
  *
  * @source aeron-cluster/LogAdapter
  */
@@ -34,7 +34,7 @@ export type LogEntryHandlers = SbeHandlers<typeof CLUSTER_SCHEMA.messages, numbe
 export class ModuleLogReader {
   /** The image of the log. Its position shows how far the log is applied. */
   image: Image | undefined;
-  /** Whether the last poll stopped before its limit. */
+  /** Whether the last `poll` stopped before it reached `limitPosition`. */
   isBehind = false;
   readonly #fragmentLimit: number;
   readonly #onFragment: ControlledFragmentHandler;
@@ -85,7 +85,7 @@ export class ModuleLogReader {
       if (toExtension !== undefined) {
         toExtension(buffer, offset, length, header);
       } else if (skipsPayload) {
-        // Skip the following messages with the same session header, because they would change nothing in the module.
+        // Skip any further messages with an identical session header, because they would not change the module's state.
         batch.consume(header, batch.scan(header, length));
       }
       return action;

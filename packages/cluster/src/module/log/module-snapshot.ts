@@ -23,9 +23,9 @@ import type { SessionCloseReason, SessionRecord } from '../../state/session-tabl
 import { checkCompatible, type EntryFormat } from '../base/compatibility.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
-/** The close reason of an open session. */
+/** The `closeReason` value that is stored for a session that is still open. */
 const NO_REASON = -(2 ** 31);
-/** The timestamp of service messages that are not in the log. */
+/** The placeholder timestamp for service messages that have not been appended to the log yet. */
 const NO_TIMESTAMP = 2n ** 63n - 1n;
 const CLOSE_REASON_NAMES = new Map<number, SessionCloseReason>(
   Object.entries(CloseReason).map(([name, value]) => [value, name as SessionCloseReason]),
@@ -38,7 +38,7 @@ interface ServiceMessages {
   readonly messages: PendingServiceMessage[];
 }
 
-/** Copies the module's state into snapshot entries, so that the log can continue while they are written. */
+/** Copies the module's state into snapshot entries, so that the state can keep changing while they are written. */
 export function moduleEntries(state: ReplicatedState, leadershipTermId: number, logPosition: number): SnapshotEntry[] {
   const { nextSessionId, sessions } = state.sessions.snapshot(logPosition);
   const serviceMessages = state.serviceMessages.map((messages) => messages.snapshot());
@@ -119,9 +119,9 @@ export function* loadModuleSnapshot(
   return { body, versions: label };
 }
 
-// The code below tells a slow snapshot from a stuck one, by the positions of its recording and replay streams.
+// The code below distinguishes a slow snapshot from a stuck one, by the positions of its recording and replay streams.
 
-/** The services' default snapshot stream id. An explicit `snapshotStreamId` applies to module and services alike. */
+/** The services' default snapshot stream id. If `snapshotStreamId` is set, the module and the services all use it. */
 const SERVICE_SNAPSHOT_STREAM_ID = 106;
 const CHECK_INTERVAL_NS = 250_000_000;
 

@@ -9,7 +9,7 @@ import type { Readiness } from '../../status/readiness.ts';
 
 const CHECKS_PER_TIMEOUT = 20;
 const HANG_CHECK_INTERVAL_NS = 1e9;
-/** A service is reported as hanging after this many seconds, before the driver removes its client after 10 s. */
+/** A stuck service is reported after this many seconds. That is before the driver times out its client, after 10 s. */
 const HANG_SECONDS = 5;
 
 interface ServiceClient {
@@ -50,7 +50,7 @@ export class ServiceMonitor {
     };
   }
 
-  /** Sums a counter over all services. A Java service has neither counter. */
+  /** Sums the named time counter over all services. Java services don't have these counters. */
   totalNs(name: TimeCounter): number {
     return this.#timeCounterIds[name].reduce((sum, id) => sum + this.#counters.getCounterValue(id), 0);
   }
@@ -68,7 +68,10 @@ export class ServiceMonitor {
   }
 }
 
-/** Reads the position and step count of the entry that a service is handling. Both are 0 for a Java service. */
+/**
+ * Reads the log position of the entry that a service is handling, and its progress counter. Both are 0 for a Java
+ * service.
+ */
 function readEntry(counters: CountersReader, clientId: number): { position: number; stepCount: number } {
   const readOwn = (id: number) =>
     counters.getCounterOwnerId(id) === clientId ? counters.getCounterValue(id) : undefined;
@@ -139,7 +142,10 @@ export class ServiceProgress {
   #checkAtNs = 0;
   #position = -1;
   #stepCount = 0;
-  /** The consecutive checks without progress. Checks are counted instead of time, to tolerate a process pause. */
+  /**
+   * The number of consecutive checks without progress. Unlike elapsed time, it does not grow while the process is
+   * paused.
+   */
   #stalledChecks = 0;
 
   /**

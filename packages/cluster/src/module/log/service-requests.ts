@@ -160,8 +160,8 @@ export class LeaderAppender {
 
 /**
  * Reports each service that has sent fewer messages on this member than on the leader, and corrects the service's
- * message count. Without the correction, its next messages would be dropped as duplicates. Call it only when the
- * services have applied the whole log: at a snapshot, and when the member becomes the leader.
+ * message count. Otherwise the service's next messages would be dropped as duplicates. Call it only when the services
+ * have applied the whole log: at a snapshot, and when the member becomes the leader.
  */
 export function repairServiceMessages(
   { config, counters, logger, onError }: ModuleDependencies,
@@ -173,7 +173,7 @@ export function repairServiceMessages(
     const { serviceId, missingCount, loggedCount } = messages;
     const details = withFields`serviceId=${serviceId} missingCount=${missingCount} sentCount=${loggedCount - missingCount} loggedCount=${loggedCount}`;
     const advice =
-      'the message count was corrected automatically, but the service must call cluster.offer in the same way on all members';
+      'the message count was corrected automatically. To prevent this, the service must call cluster.offer in the same way on all members';
     messages.skipMissing();
     counters.skippedServiceMessages.getAndAdd(missingCount);
     if (config.acceptsChangedCode) {

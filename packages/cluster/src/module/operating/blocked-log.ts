@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Detects a leader whose log accepts no entries. The consensus rules can't see that, because everything that was
- * appended is committed. The logic is pure.
+ * Detects a leader that can't append to its log. The consensus rules don't notice this, because all appended entries
+ * are committed. The detector does no I/O.
  */
 
 /** The state of the leader's log publication. */
@@ -20,7 +20,9 @@ export class BlockedLogDetector {
     this.#timeoutNs = timeoutNs;
   }
 
-  /** Returns the reason if the log was back pressured for the whole timeout. @param log undefined unless leading. */
+  /**
+   * Returns the cause if the log has been back pressured for the whole timeout. @param log undefined on a non-leader.
+   */
   poll(log: LogCapacity | undefined, nowNs: number): string | undefined {
     const position = log !== undefined && (log.availableWindow <= 0 || log.isMemoryStarved) ? log.position : undefined;
     if (position !== this.#position) {

@@ -18,9 +18,11 @@ import type { MemberLinks } from '../peers/member-links.ts';
 import { requestInstall } from '../recovery/repair-member.ts';
 
 const READINESS_SUBJECT = 'divergence';
-/** How long a snapshot waits for the members to agree on its digests. Too few may be running to decide. */
+/**
+ * How long a snapshot waits for the members to agree on its digests. With too few members running, they never agree.
+ */
 const VOTE_TIMEOUT_NS = 30e9;
-/** The shorter timeout, used if some members report no digest or if the cluster shuts down. */
+/** Replaces `VOTE_TIMEOUT_NS` if some members report no digest, or if the cluster is shutting down. */
 const SHORT_VOTE_TIMEOUT_NS = 1e9;
 /** The minimum interval between snapshots caused by divergence, in case a member keeps diverging. */
 const SNAPSHOT_INTERVAL_NS = 10e9;
@@ -39,7 +41,10 @@ interface GuardedMember {
   releaseResponses(serviceId: number, logPosition: number): void;
 }
 
-/** Delays the startup of a diverged member, with exponential backoff, unless it now has the majority's version. */
+/**
+ * Delays the startup of a diverged member with exponential backoff. There is no delay if the member now runs the same
+ * application version as the majority.
+ */
 export function* pauseAfterDivergence(dependencies: ModuleDependencies): Task<void> {
   const { config, logger, memberFiles, platform, readiness } = dependencies;
   const { count = 0, otherVersion } = memberFiles.record.divergence ?? {};
@@ -52,7 +57,7 @@ export function* pauseAfterDivergence(dependencies: ModuleDependencies): Task<vo
     return;
   }
   const { code, message, fields } = divergenceError(finding, config.appVersion, otherVersion ?? config.appVersion);
-  // Omit the rollback advice if the versions were equal, because this start may already be that rollback.
+  // If the versions were equal, omit the advice to roll back, because this start may already run the rolled-back code.
   readiness.report(READINESS_SUBJECT, code, otherVersion === undefined ? finding : { text: message, fields });
   const pauseMs = Math.min(2 ** count - 2, MAX_PAUSE_S) * 1000;
   if (pauseMs > 0) {
@@ -65,9 +70,9 @@ export function* pauseAfterDivergence(dependencies: ModuleDependencies): Task<vo
 export class DivergenceGuard {
   readonly #dependencies: ModuleDependencies;
   readonly #member: GuardedMember;
-  /** For each service and peer, the digest start position of the last reported mismatch, to avoid duplicates. */
+  /** The start position of the last reported digest mismatch, by service and peer. It prevents duplicate reports. */
   readonly #reportedMismatches = new Map<string, number>();
-  /** The log position up to which responses were released, by service id. */
+  /** The log position up to which each service was allowed to send its delayed responses, by service id. */
   readonly #releasedPositions = new Map<number, number>();
   #termination: Error | undefined;
   #wantsSnapshot = false;
@@ -98,15 +103,15 @@ export class DivergenceGuard {
     this.#releaseResponses(comparison);
     for (const other of others) {
       const opposition = findOpposingMajority(other, all, digests.quorum);
-      // Request a snapshot only if the diverged member will copy it. Extra snapshots would let retention delete the log
-      // that a rollback needs.
+      // Request a snapshot only if the diverged member will copy it. With each further snapshot, retention deletes more
+      // of the log, which a rollback may need.
       this.#wantsSnapshot ||=
         opposition !== undefined && other.isRebuilding && otherVersionIn(opposition.majority, other) === undefined;
       this.#report(own, other, opposition?.difference ?? findMismatch(own, other));
     }
   }
 
-  /** Sends new digests to the other members. Call it in each duty cycle, because held responses depend on them. */
+  /** Sends new digests to the other members. Call it in each duty cycle, because responses wait for the comparison. */
   sendDigests(nowNs: number): void {
     const { digests } = this.#member;
     if (digests.hasUnsentDigest && nowNs >= this.#nextSendNs) {
@@ -139,7 +144,8 @@ export class DivergenceGuard {
       digests.isRebuilding = false;
       this.#dependencies.readiness.clear(READINESS_SUBJECT);
     }
-    // If the members disagree without a majority, a leader that diverged last time transfers its leadership.
+    // If the digests differ and there is no majority, a leader that is rebuilding after a divergence transfers
+    // leadership.
     if (
       digests.isRebuilding &&
       view.isAppending &&
@@ -157,7 +163,7 @@ export class DivergenceGuard {
   }
 
   /**
-   * Waits for the vote on the snapshots of the services.
+   * Waits until the members have compared the digests of their services' snapshots.
    *
    * @param isLast returns whether the member stops after this snapshot. The result can change during the vote.
    * @returns whether the snapshots may be used.
@@ -168,8 +174,8 @@ export class DivergenceGuard {
     const startNs = clock.nanoTime();
     const needsNoVote = ({ isMismatched, hasInconclusive }: Comparison): boolean =>
       !isMismatched && !digests.isRebuilding && (isLast() || hasInconclusive || this.#member.hasJavaPeer());
-    // Don't time out while only waiting for slow members, which will reach this position eventually. Otherwise a member
-    // that is always ahead would discard all its snapshots, and its disk would fill up.
+    // Don't time out if the only missing digests are those of slow members, which will reach this position eventually.
+    // Otherwise a member that is always ahead would discard all its snapshots, and its disk would fill up.
     const awaitsSlowMember = ({ isMismatched, hasInconclusive }: Comparison): boolean =>
       !isMismatched && !hasInconclusive && !digests.isRebuilding && !isLast() && digests.at(logPosition).length > 0;
     let undecided = digests.at(logPosition);
@@ -189,8 +195,8 @@ export class DivergenceGuard {
   }
 
   /**
-   * Releases the responses that the leader's service held for this comparison. With Java members, which send no
-   * digests, they are released immediately.
+   * Lets the leader's service send the responses that it delayed until this digest comparison. Java members send no
+   * digests, so in a cluster with Java members the responses are released immediately.
    */
   #releaseResponses({ ownDigest: { serviceId, logPosition }, isConfirmed, isComplete }: Comparison): void {
     const isNew = this.#member.view.role === 'LEADER' && logPosition > (this.#releasedPositions.get(serviceId) ?? 0);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Collects what `explainElection` needs, since the member was last leader or follower. */
+/** Collects the input of `explainElection`, from the time at which the member stopped being leader or follower. */
 import { type MessageText, NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import { type ElectionWait, explainElection } from '../../consensus/explain-election.ts';
@@ -11,10 +11,12 @@ import type { Contact, MemberInbox } from '../peers/member-inbox.ts';
  * interval of the recovery probes. Those probes are the only messages that followers exchange with a leaderless member.
  */
 const REPORT_DELAY_MS = 5000;
-/** A new cause replaces the reported one only after this time, so that brief retry steps are not reported. */
+/**
+ * A new cause must persist this long before it replaces the reported one, so that brief retry steps are not reported.
+ */
 const SETTLE_MS = 1500;
 const POLL_INTERVAL_MS = 100;
-/** A longer gap between polls means that this member paused, so the excess is not counted against the others. */
+/** A longer gap between polls means that this process was paused. The excess does not count as time without contact. */
 const MAX_STEP_MS = 500;
 
 export class ElectionMonitor {
@@ -25,7 +27,9 @@ export class ElectionMonitor {
   readonly #inbox: MemberInbox;
   readonly #peers = new Map<number, { readonly contact: Contact | undefined; readonly lastContactMs: number }>();
   #polledNs: number | undefined;
-  /** The time since the member last led or followed, excluding its own pauses. All `Ms` fields use this clock. */
+  /**
+   * The time since the member was last leader or follower, excluding process pauses. All `…Ms` fields use this clock.
+   */
   #waitedMs = 0;
   #leader = { messageCount: 0, lastContactMs: 0 };
   #rejection: { readonly reason: MessageText; readonly lastContactMs: number } | undefined;
@@ -39,7 +43,7 @@ export class ElectionMonitor {
     this.#inbox = inbox;
   }
 
-  /** Returns what the election waits for. Undefined outside elections, and during their first seconds. */
+  /** Returns what the election is waiting for. Undefined outside elections, and in the first seconds of an election. */
   poll(nowNs: number): ElectionWait | undefined {
     const { electionState, leaderMemberId: leaderId, voters } = this.#view;
     if (electionState === 'CLOSED') {

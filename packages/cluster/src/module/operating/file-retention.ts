@@ -12,7 +12,10 @@ import type { StorageReserve } from './storage-reserve.ts';
 const CHECK_INTERVAL_NS = 250e6;
 /** While deleted files await removal, the leader takes a snapshot if there has been none for this long. */
 const SNAPSHOT_INTERVAL_NS = 300e9;
-/** The snapshot delay on low disk space after a failed snapshot, or when only a minority of the members is low. */
+/**
+ * The wait before a snapshot request when disk space is low, if it is a retry or only a minority of members is
+ * affected.
+ */
 const LOW_DISK_RETRY_NS = 5e9;
 
 export class FileRetention {
@@ -20,8 +23,8 @@ export class FileRetention {
   readonly #trySnapshot: () => boolean;
   #checkAtNs = Number.NEGATIVE_INFINITY;
   /**
-   * The wait for a snapshot after `snapshotPosition`. `sinceNs` is when the wait began, or when a snapshot was last
-   * requested.
+   * Tracks the wait for a snapshot newer than `snapshotPosition`. `sinceNs` is the start of the wait, or the time of
+   * the last snapshot request.
    */
   #snapshotWait:
     | { readonly snapshotPosition: number; readonly sinceNs: number; readonly hasRequested: boolean }
@@ -34,12 +37,13 @@ export class FileRetention {
   }
 
   /**
-   * Releases deleted files or requests a snapshot. Call it while files that a service has deleted are still on disk.
+   * Lets the services remove their deleted files, or requests the snapshot that allows it. Call it while such files
+   * exist.
    */
   poll(nowNs: number, reserve: StorageReserve): void {
     const { config, memberFiles, recordingLog, serviceLink } = this.#dependencies;
-    // Release no file while recording.log is being synced: a power failure could restore a purged snapshot that needs
-    // the file.
+    // Remove no file while recording.log is being synced. After a power failure, recording.log could again list a
+    // purged snapshot that needs the file.
     if (nowNs < this.#checkAtNs || memberFiles.isStoring) {
       return;
     }

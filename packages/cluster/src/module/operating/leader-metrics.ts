@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Publishes what only a leader can measure: its requests, its commit latency, and how its followers keep up. */
+/** Publishes the metrics that only a leader can measure: request count, commit latency and follower lag. */
 import type { Counter } from '@aeron/client';
 import { addCounter, type PendingResource } from '@aeron/client/internal';
 import { CLUSTER_COUNTERS } from '@aeron/codecs/internal';
@@ -14,7 +14,10 @@ const PUBLISH_INTERVAL_NS = 250 * NS_PER_MS;
 interface FollowerCounters {
   readonly lag: PendingResource<Counter>;
   readonly contactAge: PendingResource<Counter>;
-  /** When and at which position the leader started to monitor the follower. Used until the first contact. */
+  /**
+   * The time and commit position at which the leader started to monitor the follower. They apply until its first
+   * message.
+   */
   readonly sinceMs: number;
   readonly sincePosition: number;
 }

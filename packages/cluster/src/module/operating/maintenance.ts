@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The work of a running member besides consensus: it ends its term on request, and purges old data. */
+/** The maintenance work of a running member: leadership transfers, membership changes, and purging old data. */
 
 import { awaitDone } from '@aeron/archive/internal';
 import {
@@ -29,16 +29,16 @@ import { RecoveryMonitor } from '../recovery/recovery-monitor.ts';
 import type { StartedMember } from '../recovery/start-member.ts';
 import { type PurgeOptions, type PurgeResult, purge, purgeLines } from './purge.ts';
 
-/** A copy of the service files by another member counts as running for this long after its last read. */
+/** Another member is assumed to be still copying the service files for this long after its last read. */
 const COPY_PAUSE_MS = 5000;
-/** The maximum time for which retention waits for copies. Otherwise a series of copies could block it indefinitely. */
+/** The maximum time that retention waits for members that copy files, so that they can't block it forever. */
 const MAX_COPY_HOLD_NS = 600e9;
 const LOW_DISK_RETENTION_INTERVAL_NS = 1e9;
-/** The maximum number of consecutive syncs between a transfer request and the new term. */
+/** The maximum number of consecutive disk syncs between a leadership transfer request and the new term. */
 const TRANSFER_SYNC_COUNT = 12;
 
 export class Maintenance {
-  /** While true, retention runs soon after each snapshot, and does not wait for copies of the services' files. */
+  /** While true, retention runs soon after each snapshot, even if another member is copying the service files. */
   isDiskLow = false;
   readonly recovery: RecoveryMonitor;
   readonly #dependencies: LogDependencies;
@@ -50,7 +50,7 @@ export class Maintenance {
   #lastRetentionNs = Number.NEGATIVE_INFINITY;
   /** When retention started to wait for another member's copy of the service files. */
   #deferredSinceNs: number | undefined;
-  /** The snapshot count at the last retention run that kept no extra log for another member. */
+  /** The snapshot count at the last retention run that did not have to retain log for a lagging member. */
   #purgedSnapshotCount = -1;
 
   constructor(dependencies: LogDependencies, view: ConsensusView, started: StartedMember) {
@@ -78,8 +78,8 @@ export class Maintenance {
   }
 
   /**
-   * Makes one attempt to change the membership, without retries, because its safety checks are valid only now. The
-   * caller finds the result in the current membership.
+   * Makes one attempt to change the membership. It does not retry, because the caller's safety checks would be stale.
+   * To see whether it worked, the caller checks the current membership.
    */
   changeMembers(configuration: Configuration): void {
     this.#transfers.add(this.#changeMembers(configuration, this.#view.leadershipTermId), { reject: this.#report });
@@ -155,7 +155,7 @@ export class Maintenance {
     return view.leaderMemberId;
   }
 
-  /** Waits for one step of a transfer. The timeout excludes the time that the syncs of an election take. */
+  /** Waits for one step of a leadership transfer. The timeout excludes the time of the election's disk syncs. */
   *#awaitTransfer(startNs: number, step: string, isDone: () => boolean): Task<void> {
     const { config, memberFiles, platform } = this.#dependencies;
     while (!isDone()) {
@@ -221,7 +221,7 @@ export class Maintenance {
     }
   }
 
-  /** Calls `run` unless a member is copying a snapshot's files, and so still needs them and the log after them. */
+  /** Calls `run`, unless another member is copying a snapshot's files, and so needs them and the later log. */
   *#unlessBeingCopied(nowNs: number, run: () => void): Task<void> {
     const { archive, config } = this.#dependencies;
     const { relevantId: pauseMs } = yield* awaitDone('ASK_FOR_COPIES', shareFiles(archive, config));

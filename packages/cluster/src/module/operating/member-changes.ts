@@ -45,17 +45,15 @@ import type { Maintenance } from './maintenance.ts';
 import { type ChangePlan, findMember, MAX_MEMBER_COUNT, planChange } from './plan-change.ts';
 
 const RETRY_INTERVAL_NS = 100_000_000;
-/**
- * How long a member retries a tool's request. The retries end before the tool times out, so the tool gets the reason.
- */
+/** How long a member retries a tool's request. Shorter than the tool's timeout, so the tool gets the reason. */
 const TOOL_TIMEOUT_NS = 25e9;
 /** If the leader has not responded to a `list` request after this time, the member responds from its own view. */
 const LIST_TIMEOUT_NS = 1e9;
 /** After a member stops retrying a tool's request, it waits this long for the outcome. */
 const OUTCOME_TIMEOUT_NS = 3e9;
-/** How long a member retries a new member's request. It can be short, because the new member retries too. */
+/** How long a member retries a join request. It can be short, because the joining member retries too. */
 const JOIN_TIMEOUT_NS = 2e9;
-/** A follower may lag briefly. So a change is rejected only if it stays unsafe for this time. */
+/** A change is rejected only if it stays unsafe for this long, because a follower may lag only briefly. */
 const UNSAFE_LIMIT_NS = 3e9;
 /** The interval at which a follower resends its build information to the leader. */
 const BUILD_INTERVAL_NS = 5e9;
@@ -73,7 +71,7 @@ interface PendingChange {
   /** The correlation id of the tool's request. Undefined for a new member's join request. */
   readonly toolId: number | undefined;
   lastText: string;
-  /** The number of requests sent to a leader without a response. Each can still start the change. */
+  /** The number of requests that the leader has not responded to. Any of them may still start the change. */
   unackedCount: number;
   isStarted: boolean;
   /** Set when this member has stopped retrying. */
@@ -81,7 +79,6 @@ interface PendingChange {
 }
 
 interface Attempt {
-  /** When the leader first received the request, and when it last did. */
   readonly firstNs: number;
   readonly lastNs: number;
   /** The time of the leader's latest contact with any in-sync follower before the request first arrived. */
@@ -183,7 +180,7 @@ export class MemberChanges {
     }
   }
 
-  /** Takes the next step towards the goal of the request, if this member leads. */
+  /** On the leader, takes the next step of the requested membership change. On any other member, returns RETRY. */
   decide(request: MemberRequest): MemberResult {
     const { config, membership, view } = this.#dependencies;
     if (view.role !== 'LEADER' || !view.isConfigurationCommitted) {
@@ -201,7 +198,7 @@ export class MemberChanges {
     }
     // Space out changes, because each one briefly pauses the clients.
     if (view.settledMs < config.electionTimeoutNs / NS_PER_MS / 2 || this.#maintenance.isEndingTerm) {
-      return { code: 'RETRY', text: 'the leader is busy with another change' };
+      return { code: 'RETRY', text: 'the leader is busy with another membership change' };
     }
     if (view.moduleState === 'SNAPSHOT') {
       return { code: 'RETRY', text: 'the leader is taking a snapshot' };
@@ -265,7 +262,7 @@ export class MemberChanges {
     }
   }
 
-  /** Starts retrying a request. On timeout or withdrawal, `onEnd` gets RETRY unless the change was made. */
+  /** Starts retrying a request. If it times out or is withdrawn before the change is made, `onEnd` gets RETRY. */
   #run(request: MemberRequest, onEnd: PendingChange['onEnd'], timeoutNs: number, toolId?: number): PendingChange {
     const { aeron, platform } = this.#dependencies;
     const deadlineNs = platform.clock.nanoTime() + timeoutNs;
@@ -341,7 +338,7 @@ export class MemberChanges {
   #ownBuild(): typeof UNKNOWN_BUILD {
     const { build, newestLevel } = SUPPORTED_LEVELS;
     const { config, view } = this.#dependencies;
-    // Operators enable a feature flag once all members show the new version, so the marker must be committed by then.
+    // Hide the new version until its marker is committed: operators enable feature flags once all members show it.
     const isPending = view.role === 'LEADER' && this.#peers.markers.hasUncommitted(view, this.oldestAppVersion);
     return { build, newestLevel, appVersion: isPending ? 0 : config.appVersion };
   }
@@ -444,7 +441,7 @@ export class MemberChanges {
       logger.log('MEMBERSHIP', `member ${membership.memberId} ${plan.text}`);
       this.#maintenance.changeMembers(plan.configuration);
     } else {
-      this.#maintenance.transferLeadership(NULL_VALUE, { reject: () => undefined }); // the next request retries
+      this.#maintenance.transferLeadership(NULL_VALUE, { reject: () => undefined }); // retried with the next request
     }
     return { code: plan.type === 'change' ? 'STARTED' : 'RETRY', text: plan.text };
   }
@@ -468,7 +465,7 @@ export class MemberChanges {
     if (this.#peers.inbox.hasJavaPeer || memberFiles.record.incarnationId === NO_INCARNATION) {
       return 'a cluster with Java members cannot change its membership. Replace the Java members, and then restart the others';
     }
-    // A membership change distributes the leader's member list. A member would stop if that list had it at another
+    // A membership change distributes the leader's member list. A member would stop if that list gave it a different
     // address.
     if (config.membersCheck === 'ids') {
       return 'a cluster cannot change its membership while member lists are allowed to differ: give all members the same list, and unset aeron.cluster.members.check';
@@ -498,8 +495,9 @@ export class MemberChanges {
    * Returns why a new member may not add itself, or undefined if it may. A member gets all data and a vote, so a
    * mistaken `join` setting must not be enough.
    *
-   * Without security keys, any authenticator denies the request, because the new member can't present credentials. With
-   * keys, the new member needs a member's key, because the ingress may also be open to anonymous senders.
+   * Without security keys, the request is denied if an authenticator is configured, because the new member can't
+   * present credentials. With keys, the new member needs a member's key, because the ingress may also be open to
+   * anonymous senders.
    */
   #denialReason(identity: Identity, joining: ClusterMember, isStandby: boolean): string | undefined {
     const { aeron, authenticator, authorisationService } = this.#dependencies;

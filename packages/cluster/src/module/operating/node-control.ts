@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The counter by which operators request an action from this member alone, whether it leads or not.
+ * The control counter through which operators request an action from one member, leader or not.
  *
  * @source aeron-cluster/NodeControl
  */
@@ -39,7 +39,7 @@ export class NodeControl {
     const { counters, onError } = this.#dependencies;
     this.#tasks.poll();
     const requested = counters.nodeControlToggle.get();
-    // A request stays in the counter until the previous request is done.
+    // Leave a new request in the counter until the previous request has finished.
     if (requested <= NEUTRAL || !this.#tasks.isEmpty) {
       return;
     }
@@ -55,7 +55,7 @@ export class NodeControl {
     }
   }
 
-  /** Validates the snapshots, and only then resets the toggle, which the tool takes as completion. */
+  /** Validates the snapshots, and only then resets the counter. The tool waits for that reset as completion. */
   *#validate(): Task<void> {
     try {
       yield* validateSnapshots(this.#dependencies, this.#archive);

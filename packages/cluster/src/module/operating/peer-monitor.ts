@@ -10,11 +10,11 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { Contact, MemberInbox } from '../peers/member-inbox.ts';
 
 const POLL_INTERVAL_MS = 100;
-/** A longer gap between polls means that this member paused, so the excess is not counted against the others. */
+/** Caps the time counted per poll. A longer gap means that this member paused, not that its peers were silent. */
 const MAX_STEP_MS = 500;
 const MIN_CONTACT_TIMEOUT_MS = 3000;
 const MISSED_HEARTBEAT_COUNT = 10;
-/** The maximum consecutive grace periods (one stop, one start), so that a crash-looping member is reported. */
+/** Limits consecutive grace periods (one per stop and per start), so that a crash-looping member is reported. */
 const MAX_GRACE_COUNT = 2;
 
 class PeerLiveness {
@@ -26,7 +26,7 @@ class PeerLiveness {
   state: 'REACHABLE' | 'STOPPED' | 'UNREACHABLE' = 'REACHABLE';
   unreachableSinceMs = 0;
   startMs = 0;
-  /** The grace periods granted since the member was last in sync, or had run for `EXPECTED_WAIT_MS`. */
+  /** The number of grace periods since the member was last in sync or had been up for `EXPECTED_WAIT_MS`. */
   graceCount = 0;
 }
 

@@ -20,7 +20,7 @@ import { type MemberRole, votersOf } from '../../consensus/configuration.ts';
 import type { MemberRequest } from '../../protocol/member-request.ts';
 
 export const MAX_MEMBER_COUNT = 32;
-/** The maximum total length of all endpoints. A configuration must fit one message at the minimum term length. */
+/** The maximum total length of all endpoints, so that a configuration fits one message at any term length. */
 const MAX_ENDPOINTS_LENGTH = 7000;
 /** The maximum length, in characters, of the member list in an error message. */
 const MAX_LIST_LENGTH = 1000;
@@ -34,7 +34,7 @@ export interface LeaderInfo {
 export type ChangePlan = { readonly text: string } & (
   | { readonly type: 'done'; readonly memberId?: number }
   | { readonly type: 'change'; readonly configuration: MemberConfiguration }
-  /** Another leader must make the change. */
+  /** The change removes or moves the leader, so leadership must be transferred first. */
   | { readonly type: 'transfer' }
   /** The change is not safe now, but may become safe when a member has caught up. */
   | { readonly type: 'unsafe' }
@@ -64,7 +64,7 @@ function planGoal(
   if (action === 'withdraw') {
     return {
       type: 'invalid',
-      text: 'a membership change can be withdrawn only by the member that submitted it for cluster-tool',
+      text: 'a membership change can be withdrawn only on the member that received it from cluster-tool',
     };
   }
   if (action === 'add' || action === 'addStandby') {
@@ -82,7 +82,7 @@ function planGoal(
       ? { type: 'done', text: `member ${target} was removed` }
       : {
           type: 'invalid',
-          text: `${text}${wasMember ? ', it was removed' : ''}. The cluster has ${known.slice(0, MAX_LIST_LENGTH)}`,
+          text: `${text}${wasMember ? ', it was removed' : ''}. Its members are ${known.slice(0, MAX_LIST_LENGTH)}`,
         };
   }
   const { id } = member;
@@ -190,7 +190,7 @@ function checkSafety(
   }
   return keepsAddress(leaderId)
     ? undefined
-    : { type: 'transfer', text: `member ${leaderId} is transferring leadership first` };
+    : { type: 'transfer', text: `member ${leaderId} is transferring leadership before the change can be made` };
 }
 
 /** Checks that each endpoint of a new address is unused and reachable. @returns the problem, or undefined. */

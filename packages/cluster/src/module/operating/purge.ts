@@ -27,13 +27,13 @@ export interface PurgeOptions {
 export interface PurgeResult {
   /** Log positions of the deleted snapshot sets. */
   readonly deletedSnapshotPositions: readonly number[];
-  /** Log positions of the snapshot sets that stay. */
+  /** Log positions of the retained snapshot sets. */
   readonly keptSnapshotPositions: readonly number[];
   /** Bytes deleted from the start of the log. Only whole segment files are deleted. */
   readonly deletedLogBytes: number;
-  /** The position at which the log begins afterwards. */
+  /** The position at which the log begins after the purge. */
   readonly logStartPosition: number;
-  /** The members for which more of the log is kept. They are catching up, or can't install a snapshot. */
+  /** The members that prevented deleting more of the log, as they are catching up or can't install a snapshot. */
   readonly awaitedMemberIds: readonly number[];
 }
 
@@ -43,7 +43,7 @@ interface PurgeRequest {
   readonly hasJavaPeer: boolean;
 }
 
-/** The maximum number of positions listed in the result, which must fit one message. */
+/** The maximum number of positions that the printed result lists, because it must fit in one message. */
 const LISTED_MAX = 20;
 
 export function* purge(
@@ -58,22 +58,22 @@ export function* purge(
   const snapshots = recordingLog.entries.filter(({ type }) => type === 'SNAPSHOT');
   const positions = yield* usablePositions(dependencies, snapshots, log.startPosition);
   const reports = yield* recoveryProbe.queryMembers(membership.others.map(({ id }) => id));
-  // A Java member does not respond to the recovery probe, and can't install a snapshot. So a mixed cluster keeps its
-  // whole log while a voter is unreachable.
+  // A Java member does not respond to the recovery probe, and can't install a snapshot. So a cluster with Java members
+  // keeps its whole log while a voter is unreachable.
   const isMixed =
     hasJavaPeer || memberFiles.record.incarnationId === NO_INCARNATION || reports.some((each) => each.hasJavaPeer);
   const unreachableIds = membership.voters.otherIds.filter(
     (id) => !reports.some((each) => each.memberId === id && each.diskId !== 0),
   );
   const keepsLog = (isMixed || !config.rejoinEnabled) && unreachableIds.length > 0;
-  // A member that is below its disk reserve keeps no extra log for members that can install a snapshot instead.
+  // If this member is low on disk space, it retains no log for lagging members that can install a snapshot.
   const awaitedReports =
     isMixed || !config.rejoinEnabled || dependencies.counters.diskLevel.get() === DISK_OK ? reports : [];
   const neededPosition = keepsLog ? 'all' : Math.min(...awaitedReports.map(({ logPosition }) => logPosition));
   const plan = planRetention(positions, snapshotCount, neededPosition, log.startPosition);
   const [oldestKeptPosition = 0] = positions.slice(-snapshotCount);
   const newStartPosition = Math.max(log.startPosition, segmentBasePosition(log, plan.logStartPosition));
-  // Keep the seed snapshots while the log begins at 0, because only they show that the initial state was not empty.
+  // While the log begins at 0, keep the snapshots at position 0. Only they contain a seeded initial state.
   const keptPositions = newStartPosition === 0 ? [0, ...plan.keptPositions] : plan.keptPositions;
   const expired = snapshots.filter(
     ({ logPosition }) => logPosition < oldestKeptPosition && !keptPositions.includes(logPosition),
@@ -82,7 +82,7 @@ export function* purge(
     // The log must be durable up to the retained snapshot sets. A standby or Java Aeron may have written those sets
     // without syncing this log.
     yield* makeDurable(archive, recordingId, Math.max(0, ...plan.keptPositions));
-    yield* memberFiles.storeInBackground(); // the entries of the newest set may not be on disk yet
+    yield* memberFiles.storeInBackground(); // the newest snapshot set's entries may not be durable yet
     yield* deleteSnapshots(dependencies, expired);
     if (newStartPosition > log.startPosition) {
       yield* purgeSegments(archive, recordingId, newStartPosition);
@@ -132,7 +132,7 @@ function* usablePositions(
   return [...new Set(sets.map(({ logPosition }) => logPosition))];
 }
 
-/** Invalidates the entries before it deletes their recordings, so that a crash leaves no valid entry dangling. */
+/** Invalidates the entries first, so that a crash can't leave a valid entry whose recording is deleted. */
 function* deleteSnapshots(dependencies: LogDependencies, expired: readonly RecordingLogEntry[]): Task<void> {
   const { archive, memberFiles, recordingLog } = dependencies;
   if (expired.length === 0) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Publishes the member's state in counters, and logs its changes and pauses. */
+/** Publishes the member's state in counters, and logs state changes and pauses. */
 
 import { AeronError } from '@aeron/core';
 import { withFields } from '@aeron/core/internal';
@@ -22,7 +22,7 @@ const CLEAR_FRACTION = 0.8;
 /** This many client timeouts within one period cause a warning, because they suggest a network problem or overload. */
 const TIMEOUT_WARN_COUNT = 20;
 const TIMEOUT_PERIOD_NS = 10e9;
-/** Errors less than `FAILURE_GAP_NS` apart form a series, which is reported once it has lasted `FAILING_NS`. */
+/** Errors less than `FAILURE_GAP_NS` apart form a series. It is reported once it lasts `FAILING_NS`. */
 const FAILURE_GAP_NS = 15e9;
 const FAILING_NS = 1e9;
 
@@ -45,8 +45,8 @@ export class StatusReporter {
   #catchupPosition: number | undefined;
   #endSessionWarning: ((message: string) => void) | undefined;
   /**
-   * The count of client timeouts at the start of the current counting period. A new period begins with the first
-   * timeout after the previous period.
+   * The value of the client timeout counter when the current period began. A period begins with the first timeout after
+   * the previous period has ended.
    */
   #timeoutCount: number;
   #timeoutsSinceNs: number | undefined;
@@ -103,7 +103,7 @@ export class StatusReporter {
   onFailure(error: Error, nowNs: number): void {
     const { message = error.message, firstNs = nowNs } = this.#failures ?? {};
     this.#failures = { message, firstNs, lastNs: nowNs };
-    // Report here too, because the error may keep the periodic call from running.
+    // Report the problem now, because a recurring error may prevent the periodic report.
     this.reportProblem(nowNs);
   }
 
@@ -203,7 +203,7 @@ export class StatusReporter {
     }
   }
 
-  /** Whether the members that this member relied on shut down gracefully: its leader, or else a majority. */
+  /** Whether graceful shutdowns explain the loss of the leader: the leader stopped, or a majority did. */
   #isExplainedByStops(): boolean {
     const leader = this.#inbox.lastContact(this.#leaderId);
     if (leader === undefined) {

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Each member measures its free disk space. The leader stops all growth of the data unless a majority of the members
- * have at least the disk reserve free. A service with typed calls is notified of the stop by a log entry, and continues
- * to run the calls that need no space. Any other service gets no messages during that time. See
- * docs/internals/recovery.md#low-disk-space.
+ * Each member measures its free disk space. The leader lets the data grow only while a majority of members has at least
+ * the disk reserve free. A typed service is told so by a log entry, and continues to run the calls that need no space.
+ * Any other service gets no messages during that time. See docs/internals/recovery.md#low-disk-space.
  */
 import { ActiveProblems, AeronError, withFields } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
@@ -22,13 +21,13 @@ import { usableDiskBytes } from '../base/module-dependencies.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 
 const CHECK_INTERVAL_NS = 100e6;
-/** The shorter check interval near the disk reserve, because writes between two checks consume the reserve. */
+/** The check interval when free space is near the disk reserve. Shorter, since writes between checks use it up. */
 const NEAR_CHECK_INTERVAL_NS = 10e6;
 /** The member warns when the free space is less than this multiple of the disk reserve. */
 const WARNING_FACTOR = 2;
 /**
- * If the other members have space, a leader keeps appending until only this fraction of its disk reserve is left. That
- * leaves time for a leadership transfer.
+ * If the other members have space, a leader keeps appending until its free space falls to this fraction of the disk
+ * reserve. That leaves time for a leadership transfer.
  */
 const LEADER_FRACTION = 3 / 4;
 /** How long a member's low-disk report stays valid. The member resends the report before that time. */
@@ -53,9 +52,9 @@ export class StorageReserve {
   /** Whether the free space of this member is less than twice the disk reserve. */
   isNear = false;
   ownLevel: DiskLevel = DISK_OK;
-  /** The disk level of the cluster as a whole. Only the leader knows it. */
+  /** The disk space level of the cluster. Only the leader knows it. */
   clusterLevel: DiskLevel = DISK_OK;
-  /** The members whose disks are low. A follower can list only itself; the leader also knows of the others. */
+  /** The members that are low on disk space. On a follower, the list contains at most that follower. */
   lowMemberIds: readonly number[] = [];
   /** While true, a leader reads no ingress, and appends no timers. */
   isClosed = false;
@@ -98,7 +97,7 @@ export class StorageReserve {
     this.isUndecided ||= !this.lowMemberIds.includes(memberId) && this.#parts.view.voters.ids.includes(memberId);
   }
 
-  /** Records a probe sender's low-disk flag. Only voters count, so that a replica key can't trigger snapshots. */
+  /** Records whether a probe's sender is low on disk. Only voters count, so a standby can't trigger snapshots. */
   onLogStateQuery({ memberId, isStorageLow }: LogStateQuery, nowNs: number): void {
     const isLow = isStorageLow && this.#parts.view.voters.ids.includes(memberId);
     this.#reportedNsById.set(memberId, isLow ? nowNs : Number.NEGATIVE_INFINITY);
@@ -109,7 +108,7 @@ export class StorageReserve {
     this.#loggedLevel = DISK_OK;
     this.isUndecided = true;
     this.isClosed = false;
-    // Only the end of the election shows whether the problem is resolved.
+    // Keep a reported problem open until the election ends, because only then is it known to be resolved.
     this.#dependencies.readiness.transfer(READINESS_SUBJECT, CONSENSUS_SUBJECT);
     this.#publishLevel(DISK_OK, []);
   }

@@ -26,7 +26,9 @@ import { repairServiceMessages } from '../log/service-requests.ts';
 import type { DivergenceGuard } from './divergence-guard.ts';
 
 const CHECK_INTERVAL_NS = 100_000_000;
-/** The minimum ratio of replay time to snapshot time, which bounds the cost of snapshots of a large state. */
+/**
+ * Replay time triggers a snapshot only above this multiple of the snapshot time. That limits the cost of large states.
+ */
 const REPLAY_TIME_PER_SNAPSHOT_TIME = 3;
 
 export interface SetDependencies {
@@ -37,11 +39,10 @@ export interface SetDependencies {
 }
 
 /**
- * Copies the state of the module. The log must be paused at the snapshot's entry, and may continue when this function
- * returns.
+ * Copies the state of the consensus module. The log must be paused at the snapshot request until this function returns.
  *
  * @returns a task that writes the copy, and then adds it and the snapshots of the services to recording.log. The
- * snapshots are valid only as a complete set, and only if all of them can be read back.
+ *   snapshots are valid only as a complete set, and only if all of them can be read back.
  */
 export function freezeSnapshotSet(
   dependencies: LogDependencies,
@@ -146,19 +147,20 @@ function* awaitWritten(acks: ServiceAcks, logPosition: number, acknowledgedIds: 
   return recordingIds;
 }
 
-/** Makes the leader take a snapshot when the log since the last one is long, old, or costly to replay. */
+/**
+ * Makes the leader take a snapshot when the log since the last snapshot is too long, too old, or too slow to replay.
+ */
 export class SnapshotSchedule {
   readonly #dependencies: ModuleDependencies;
   readonly #view: ConsensusView;
   readonly #trySnapshot: () => boolean;
   #checkAtNs = Number.NEGATIVE_INFINITY;
   #storingSinceNs: number | undefined;
-  /** The replay time triggers no snapshot until then. The cool-down is as long as the last snapshot took to store. */
-  #cooldownUntilNs = Number.NEGATIVE_INFINITY;
   /**
-   * The position and time of the last attempt, so that a failed snapshot is retried only after another full snapshot
-   * interval.
+   * Replay time triggers no snapshot before this time. The cool-down lasts as long as storing the last snapshot took.
    */
+  #cooldownUntilNs = Number.NEGATIVE_INFINITY;
+  /** The position and time of the last attempt. A failed snapshot is retried only after another full interval. */
   #lastAttempt = { logPosition: 0, timestamp: 0 };
 
   /** @param trySnapshot returns false if the member is busy. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The two clocks of a member: cluster time, which the log records, and the time of the consensus rules. */
+/** The two clocks of a member: cluster time, which is recorded in the log, and the clock of the consensus rules. */
 
 import { ActiveProblems, AeronError, elapsedNs, LARGE_STEP_MS, NS_PER_MS, withFields } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
@@ -16,15 +16,15 @@ import type { LogPublisher } from '../base/log-publisher.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { Origin } from './member-inbox.ts';
 
-/** The offset below which cluster time counts as correct again. Slewing stops at half of `MAX_SKEW_MS`. */
+/** Cluster time counts as correct again once it is less than this far ahead. Slewing stops at `MAX_SKEW_MS` / 2. */
 const CLOCK_RECOVERED_MS = 0.75 * MAX_SKEW_MS;
-/** The services are notified when the offset from the wall clocks changes by this much. */
+/** The services are notified when the offset between cluster time and the wall clocks changes by this much. */
 const AHEAD_PRECISION_MS = 500;
 const AHEAD_ADVICE =
   'If that clock is correct, the cluster previously ran with a clock that was ahead, and cluster time never moves backwards. ' +
   'To correct cluster time, stop all members for as long as it is ahead, or restore an earlier backup. Otherwise check time synchronisation (NTP)';
 
-/** Lets the leader's cluster time follow the wall clocks of a quorum, and reports skewed clocks. */
+/** Keeps the leader's cluster time in sync with the wall clocks of a quorum, and reports skewed clocks. */
 export class ClockSynchroniser {
   readonly #dependencies: ModuleDependencies;
   readonly #view: ConsensusView;
@@ -67,7 +67,7 @@ export class ClockSynchroniser {
   poll(): void {
     const { clusterClock, config, counters, platform } = this.#dependencies;
     if (!(clusterClock instanceof SlewedClock)) {
-      return; // The application's own clock need not agree with any wall clock.
+      return; // a clock that the application supplies need not agree with any wall clock
     }
     const wallMs = platform.clock.epochMs();
     const nowMs = elapsedNs(platform.clock) / NS_PER_MS;
@@ -96,8 +96,8 @@ export class ClockSynchroniser {
   }
 
   /**
-   * Appends how far cluster time is ahead of the wall clocks, so that services can correct user-supplied times. Call it
-   * only on an appending leader whose service has typed calls.
+   * Appends to the log how far cluster time is ahead of the wall clocks, so that services can correct user-supplied
+   * times. Call it only on a leader that is appending and runs a typed service.
    */
   logTimeAhead(publisher: LogPublisher): void {
     const { clusterClock } = this.#dependencies;
@@ -122,11 +122,11 @@ export class ClockSynchroniser {
     }
   }
 
-  /** Persists when cluster time starts and stops being ahead, so that a backup can detect that period later. */
+  /** Stores when cluster time starts and stops being ahead of the wall clocks, so that a backup can detect it later. */
   #storeTimeAhead(aheadMs: number): void {
     const { memberFiles } = this.#dependencies;
     if (memberFiles.isStoring) {
-      return; // a change now would block on the pending one, so retry later
+      return; // another change of the member record would block until the pending one is stored, so retry later
     }
     const { timeAhead } = memberFiles.record;
     const wasAhead = timeAhead !== undefined && timeAhead.endPosition === undefined;
@@ -140,7 +140,7 @@ export class ClockSynchroniser {
   #report({ memberId, offsetMs, isWrong }: ClockFinding, aheadMs = 0): void {
     const { config, logger, onError } = this.#dependencies;
     if (isWrong) {
-      // A late message carries an old reading, which looks like a clock that is behind.
+      // A delayed message carries an old clock reading, so the sender's clock appears to be behind.
       const caveat =
         offsetMs < 0 && memberId !== config.clusterMemberId
           ? ', or whether its messages are delayed in the network'
@@ -160,7 +160,7 @@ export class ClockSynchroniser {
 /**
  * The clock of the consensus rules, which excludes the member's own stalls. A member that waits for its disk or a CPU
  * can't receive messages, so it must not conclude that the other members were unreachable. Excluding that time is safe,
- * because no safety rule of the consensus depends on time.
+ * because the safety of the consensus protocol does not depend on time.
  */
 export class StallFreeClock {
   readonly #maxStepNs: number;

@@ -3,9 +3,9 @@
  * Brings all members to the newest configuration, and tells a removed member that it must stop. See
  * docs/internals/consensus.md#membership-changes.
  *
- * A member sends its configuration in three cases: when the configuration changes, when the trailer of another member
- * shows a different configuration, and repeatedly to members that it has lost contact with. The receiver responds if it
- * has newer information.
+ * A member sends its configuration in three cases: when the configuration changes, when a peer's message trailer shows
+ * a different configuration, and periodically to each unreachable member. The receiver responds if it has newer
+ * information.
  */
 import { AeronError, AgentTerminationError, withFields } from '@aeron/core/internal';
 import { addressOf, type ClusterMember, memberFromEndpoints } from '../../config/cluster-members.ts';
@@ -29,11 +29,11 @@ const RETRY_INTERVAL_NS = 250_000_000;
 const MIN_INTERVAL_NS = 20_000_000;
 /** A member that must stop waits this long, so that it can respond to the tool that requested the change. */
 const STOP_DELAY_NS = 200_000_000;
-/** A member that has moved warns if it has reached no other member after this time. */
+/** A member whose address has changed logs a warning if it has reached no other member after this time. */
 const NOTICE_DELAY_NS = 5e9;
 const MOVED_SUBJECT = 'moved';
 
-/** The owner of the configuration: the startup code while the member starts, and then the consensus rules. */
+/** The component that manages the configuration: the startup code at first, and the consensus rules afterwards. */
 export interface ConfigurationOwner {
   /** Stores a configuration that replaces the current one. */
   adopt(configuration: MemberConfiguration): void;
@@ -50,18 +50,18 @@ interface PendingStop {
   readonly atNs: number;
 }
 
-/** The state shared by the exchange used during startup and the one used once the member is active. */
+/** The state that passes from the `ConfigurationExchange` of the startup phase to that of the active member. */
 export class ExchangeState {
   /** Set when the cluster has removed this member, or has moved it to another address. */
   pendingStop: PendingStop | undefined;
-  /** Set when the log of this member turns out to differ from that of the cluster. */
+  /** Set when this member's log is found to have diverged from the cluster's log. */
   fork: { readonly configuration: MemberConfiguration; readonly repairCause: RepairCause } | undefined;
   /** When the configuration was last sent to each member. */
   readonly sentAtNs = new Map<number, number>();
   retryAtNs: number;
   /** Whether the member has led or followed since it started. */
   hasLedOrFollowed = false;
-  /** The time at which a moved member warns that it reaches no other member. Infinity once it has contact with one. */
+  /** When a member with a new address warns that it can reach no other member. Infinity once it has reached one. */
   noticeAtNs: number;
 
   constructor(nowNs: number) {
@@ -71,7 +71,7 @@ export class ExchangeState {
 }
 
 export class ConfigurationExchange {
-  /** Stops announcing configuration changes, so that another exchange can take over the state. */
+  /** Stops announcing configuration changes, so that another `ConfigurationExchange` can take over. */
   readonly close: () => void;
   readonly #dependencies: ModuleDependencies;
   readonly #links: MemberLinks;
@@ -146,8 +146,8 @@ export class ConfigurationExchange {
     ) {
       return;
     }
-    // A replica may receive the configuration, but not change it. A replica can claim any address, so a response to an
-    // unknown address is encrypted for the replica's key.
+    // A peer with a replica key may read the configuration, but not change it. It can claim any address, so a response
+    // to an unknown address is encrypted for that peer's key.
     if (identity.startsWith('replica:')) {
       if (
         !message.isResponse &&
@@ -157,8 +157,8 @@ export class ConfigurationExchange {
       }
       return;
     }
-    // A member without an incarnation id can recognise its own cluster only by the sender's address. Another cluster
-    // may list this member too.
+    // Another cluster may also list this member. So until the member has an incarnation id, it accepts a configuration
+    // only from an address in its own member list.
     const sender = senderOf(message);
     if (
       memberFiles.record.incarnationId === undefined &&
@@ -213,8 +213,8 @@ export class ConfigurationExchange {
   }
 
   /**
-   * If this member has moved, sends the configuration to the addresses that are in its settings but not in the
-   * configuration. If all members moved at the same time, only their settings show where the other members are.
+   * If this member's address has changed, sends the configuration to each address that is in the settings but not in
+   * the stored configuration. If all addresses changed at once, only the settings have the new ones.
    */
   #notifyConfiguredMembers(nowNs: number): void {
     const { config, onError, membership, readiness } = this.#dependencies;
@@ -232,7 +232,7 @@ export class ConfigurationExchange {
     }
   }
 
-  /** The latest term of which this member has committed an entry, or -1. */
+  /** The latest term in which this member has a committed entry, or -1. */
   #committedTermId(): number {
     const { counters, memberFiles, recordingLog } = this.#dependencies;
     const position = Math.max(memberFiles.record.commitPosition, counters.commitPosition.get());

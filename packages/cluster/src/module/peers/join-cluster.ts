@@ -111,7 +111,7 @@ export async function joinCluster(
   }
 }
 
-/** Returns a function that polls the consensus channel, and throws if the cluster rejected the request. */
+/** Returns a function that polls for the response to the join request. It throws if the request was rejected. */
 function responseReader(
   { config, platform, policy }: ConsensusModulePlan,
   { consensusSubscription, onError }: JoinDependencies,
@@ -141,7 +141,8 @@ function responseReader(
         return;
       }
       const ownEntry = findByEndpoint(configuration.members, config.member);
-      // The assigned id is final only once the configuration is committed. A voter's id dates from an earlier change.
+      // The assigned id is final only once the configuration is committed. A voter got its id in an earlier, committed
+      // change.
       if (isCompatible && ownEntry !== undefined && (message.isCommitted || ownEntry.role === 'voter')) {
         // A member that is set up as a standby rejects the role of learner, because a learner becomes a voter
         // automatically. It accepts the role of voter, because it may have been promoted on purpose.

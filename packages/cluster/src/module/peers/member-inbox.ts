@@ -89,15 +89,15 @@ export interface Origin {
   /** Correlation id of the image. */
   readonly imageId: number;
   readonly identity: Identity;
-  /** Undefined if the message does not name its sender. */
+  /** The sender's member id, or undefined if the message does not name its sender. */
   readonly memberId: number | undefined;
   /** The wall clock time of the sender. Undefined for Java Aeron, which does not send it. */
   readonly wallMs: number | undefined;
-  /** Whether the sender has an incarnation id. If so, the gate has already compared it with this member's id. */
+  /** Whether the sender has an incarnation id. If so, `PeerGate` has already compared it with this member's id. */
   readonly hasIncarnation: boolean;
 }
 
-/** The message handlers, by the part of the member that owns the message. Messages without a handler are dropped. */
+/** The message handlers, keyed by the component that handles the message. Messages without a handler are dropped. */
 type Owners = {
   readonly [Owner in keyof OwnedMessages]?: (message: OwnedMessages[Owner], origin: Origin) => void;
 };
@@ -105,9 +105,9 @@ type Owners = {
 /** The handlers for one poll. A member uses one set during startup, and another once it is active. */
 export interface InboxHandlers {
   readonly owners: Owners;
-  /** Called in place of the message's handler in `owners` if the sender has another configuration. */
+  /** Called instead of the handler in `owners` if the sender's configuration differs from this member's. */
   readonly onOtherConfiguration: (memberId: number) => void;
-  /** See `ReplicaGate.admits`. */
+  /** Returns the latest term that this member knows. A standby's message with a later term is dropped. */
   readonly knownTermId: () => number;
 }
 
@@ -122,7 +122,7 @@ type Deliver = <Owner extends keyof OwnedMessages>(
   senderId?: number,
 ) => void;
 
-/** The routing table: for each message type, its owner and the field that names its sender. */
+/** The routing table: for each message type, the component that handles it and the field that names its sender. */
 function routes(deliver: Deliver): Required<Pick<SbeHandlers<ClusterMessages, Header, void>, MessageName>> {
   return {
     CanvassPosition: (m, header) => deliver(header, 'rules', decode('CanvassPosition', m), m.followerMemberId),
@@ -178,10 +178,10 @@ function decodeLogStateReport(flyweight: LogStateReportFlyweight): LogStateRepor
   return { ...report, snapshots: report.snapshots.map((each) => ({ ...each, timestamp: Number(each.timestamp) })) };
 }
 
-/** Throws INVALID_MESSAGE for an invalid log format, which would terminate an empty member that adopted it. */
+/** Throws INVALID_MESSAGE for an invalid term length or MTU, which would crash a new member that adopted them. */
 function checkLogFormat({ memberId, mtuLength, snapshots, termBufferLength }: LogStateReportFields): void {
   if (termBufferLength === 0 && snapshots.length === 0) {
-    return; // the sender is still starting, and offers no data
+    return; // the sender is still starting, and has no log to report
   }
   const problem = withFields`ignored a member's log state report because its log format is invalid: memberId=${memberId}`;
   if (!isTermLength(termBufferLength)) {
@@ -197,7 +197,7 @@ function checkLogFormat({ memberId, mtuLength, snapshots, termBufferLength }: Lo
 export interface Contact {
   /** The correlation id of the member's image, which changes each time that member restarts. */
   readonly imageId: number;
-  /** Whether the message announced a graceful shutdown. */
+  /** Whether the member's last message announced a graceful shutdown. */
   readonly hasStopped: boolean;
   /** Whether the member's last reply to a recovery probe reported that it is starting, or has lost its data. */
   readonly isRejoining: boolean;
@@ -213,7 +213,7 @@ export class MemberInbox {
   readonly #reader: PeerReader;
   readonly #gate: PeerGate;
   readonly #contacts = new Map<number, Contact>();
-  /** The argument of the current `poll`. */
+  /** The handlers that were passed to the current `poll` call. */
   #handlers!: InboxHandlers;
   /** The sender's wall clock time and incarnation flag, from the trailer of the current message. */
   #wallMs: number | undefined;
@@ -227,7 +227,10 @@ export class MemberInbox {
     this.#subscription = subscription;
     this.#gate = new PeerGate(dependencies);
     this.replicas = new ReplicaGate(dependencies);
-    /** The images already reported for a message in a newer format, which may recur with each heartbeat. */
+    /**
+     * The images for which a FORMAT_TOO_NEW error was reported. It is reported once, as it may recur with each
+     * heartbeat.
+     */
     const newerSenders = new WeakSet<object>();
     const onMessage: ControlledFragmentHandler = (buffer, offset, length, header) => {
       const isAdmitted = this.#gate.admitsSender(buffer, offset, length, header);
@@ -292,7 +295,7 @@ export class MemberInbox {
     this.#reader.registerJob(job, this.#subscription);
   }
 
-  /** Reads messages, and returns the fragment count. @param mustPause if it returns true, the rest waits. */
+  /** Reads messages. @param mustPause stops the poll when it returns true. @returns the number of fragments read. */
   poll(handlers: InboxHandlers, mustPause?: () => boolean): number {
     this.#handlers = handlers;
     if (mustPause === undefined) {

@@ -14,7 +14,7 @@ import type { PeerMessage } from './member-inbox.ts';
 import { ClusterTrailer } from './peer-gate.ts';
 
 const RETRY_DELAY_NS = 1_000_000_000;
-/** A commit position is deferred for at most this time, and at most this fraction of the heartbeat interval. */
+/** Sending a commit position is deferred for at most this time, and at most this fraction of the heartbeat interval. */
 const HOLD_NS = 50_000_000;
 const HOLD_FRACTION = 1 / 4;
 /**
@@ -22,12 +22,12 @@ const HOLD_FRACTION = 1 / 4;
  * the follower's receiver window.
  */
 const MAX_DEFERRED_LENGTH = 4096;
-/** Limits on links to non-member endpoints, each of which costs a publication. */
+/** The maximum number and the idle timeout of links to non-members. Each such link needs a publication. */
 const MAX_UNKNOWN_PEERS = 8;
 const UNKNOWN_PEER_TTL_NS = 5e9;
 
 export class MemberLinks {
-  /** The time at which `sendDue` has something to send. */
+  /** The time at which `sendDue` must be called to send deferred commit positions. */
   dueNs = Number.POSITIVE_INFINITY;
   readonly #links = new Map<number, MemberLink>();
   readonly #unknownPeerLinks = new Map<string, { readonly link: MemberLink; readonly endNs: number }>();
@@ -76,11 +76,11 @@ export class MemberLinks {
   }
 
   /**
-   * Like `send`, but to any consensus endpoint. The first message only opens the link and is lost, so the other side
-   * must retry.
+   * Like `send`, but to any consensus endpoint. The first message only opens the link and is lost, so the peer must
+   * repeat its request.
    *
    * @param requester the identity of the peer that named the endpoint. If it is a replica, only the holder of its key
-   * can receive the message.
+   *   can receive the message.
    */
   sendToUnknownPeer(endpoint: string, message: PeerMessage, requester?: Identity): void {
     const owner = requester?.startsWith('replica:') ? requester : undefined;
@@ -221,9 +221,9 @@ function channelTo({ config }: ModuleDependencies, consensusEndpoint: string, ow
 }
 
 /**
- * Coalesces the commit positions that the leader sends to one follower (ADR 133). No client response depends on them,
- * but each wakes the follower and its services, which costs CPU time. To the consensus rules, coalescing looks like
- * network delay or loss.
+ * Coalesces the commit positions that the leader sends to one follower (ADR 133). No client response depends on these
+ * messages, but each one costs CPU time, because it wakes the follower and its services. To the consensus rules,
+ * coalescing looks like network delay or loss.
  */
 export class CommitCoalescer {
   /** The time at which `flush` must be called; Infinity while nothing is deferred. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Drops messages from peers that do not match this cluster, before they reach the consensus rules. It tells the
- * operator why.
+ * Drops messages from peers whose cluster id, settings or members differ from this member's, before they reach the
+ * consensus rules. It reports the reason to the operator.
  */
 
 import type { Header, Image } from '@aeron/client';
@@ -39,7 +39,7 @@ const OTHER_IDS =
   'different ids in its member list (aeron.cluster.members); to add a member to a running cluster, use aeron.cluster.join';
 const OTHER_ENDPOINTS =
   'different consensus endpoints in its member list (aeron.cluster.members). Give all members the same list, or set aeron.cluster.members.check=ids if the difference is intended';
-/** The maximum differing entries printed per member list, so that the message fits a counter's label. */
+/** At most this many differing entries are printed per member list, so that the error fits into a counter label. */
 const MAX_PRINTED_ENTRIES = 3;
 
 /** The fields that are checked in each message that has them. */
@@ -54,11 +54,13 @@ interface CheckedFields {
 }
 
 export class PeerGate {
-  /** Whether the current message's sender has a different configuration, so only configurations may be exchanged. */
+  /**
+   * Whether the current message's sender has a different configuration. If so, only configuration messages may pass.
+   */
   hasOtherConfiguration = false;
   /**
-   * The address of the last sender from another cluster: one with an incarnation but different members or settings, or
-   * one about to start an incarnation with different members.
+   * The address of the last sender from another cluster. Such a sender has an incarnation id but different members or
+   * settings, or is about to start an incarnation with different members.
    */
   foreignMemberAddress: string | undefined;
   #rejection: MessageText | undefined;
@@ -75,12 +77,14 @@ export class PeerGate {
    * carry its versions. A restarted peer has a new image.
    */
   readonly #rejectedImages = new WeakMap<Image, MessageText>();
-  /** The peers rejected for their member list's hash that have not yet sent the list itself. */
+  /**
+   * The peers that were rejected because the hash of their member list differs, and have not sent the list itself yet.
+   */
   readonly #awaitingList = new WeakSet<Image>();
 
-  /** The already reported peers of another incarnation, with the reason. */
+  /** The images of peers from another incarnation that were already reported, with the error message. */
   readonly #foreignImages = new WeakMap<Image, MessageText>();
-  /** The already reported peers with a different policy. */
+  /** The images of peers whose policy settings differ from this member's, and that were already reported. */
   readonly #policyMismatches = new WeakSet<Image>();
 
   constructor({ config, memberFiles, onError, policy, membership }: GateDependencies) {
@@ -117,7 +121,7 @@ export class PeerGate {
     );
   }
 
-  /** Returns and clears the reason why a mismatched peer's message was dropped since the last call, if any. */
+  /** If a peer's message was dropped since the last call, returns the reason and clears it. */
   takeRejection(): MessageText | undefined {
     const rejection = this.#rejection;
     this.#takenRejection = rejection ?? this.#takenRejection;
@@ -170,7 +174,7 @@ export class PeerGate {
   }
 
   /**
-   * Whether a mismatched sender belongs to another cluster. A restored sender with the same member list does not,
+   * Whether a rejected sender belongs to another cluster. A restored sender with the same member list does not count,
    * because it can still start an incarnation with this member once the settings are corrected.
    */
   #isFromForeignMember(buffer: AtomicBuffer, offset: number, length: number): boolean {
@@ -182,8 +186,8 @@ export class PeerGate {
 
   /**
    * Returns the reason to reject a sender whose policy differs, or undefined. The sender is rejected only if it or this
-   * member is new. Between established members, a difference only causes a warning, because otherwise a rolling restart
-   * could not change any setting.
+   * member has no incarnation id yet. Between established members, a difference only causes a warning, because
+   * otherwise a rolling restart could not change any setting.
    */
   #policyRejection(buffer: AtomicBuffer, offset: number, length: number, header: Header): MessageText | undefined {
     const difference = this.#trailer.policyDifference(buffer, offset, length);
@@ -236,7 +240,7 @@ export class PeerGate {
       return withFields`sent a term or position out of range: message=${message.type}`;
     }
     if (message.appVersion !== undefined) {
-      // The message has no time unit, so this member's own is used.
+      // The message carries no time unit, so pass the local one and compare only the application version.
       const timeUnit = ClusterTimeUnit[this.#config.timeUnit];
       return formatDifference(this.#config, { appVersion: message.appVersion, timeUnit });
     }
@@ -299,9 +303,11 @@ const OFFSETS = {
 } as const;
 const TRAILER_LENGTH = 64;
 const TRAILER_MARKER = -0x2c51a3e7;
-/** Sent instead of the endpoints hash if the sender accepts any endpoints. */
+/** Sent instead of the hash of the endpoints if the sender does not check endpoints (`membersCheck` is `ids`). */
 const ANY_ENDPOINTS = 0;
-/** The result of `difference` if only the configurations differ, and the members can resolve that themselves. */
+/**
+ * The result of `difference` if only the configurations differ. The members resolve such a difference automatically.
+ */
 export const OTHER_CONFIGURATION = 'a different configuration';
 /** Sent by a restored member instead of an incarnation id. It keeps receivers from bootstrapping a second cluster. */
 const AWAITED_INCARNATION = -1;
@@ -423,9 +429,9 @@ export function settingsDifference(
 /**
  * Returns the two fields of the trailer that distinguish configurations.
  *
- * The configuration of a fixed cluster comes from settings, which may be wrong. Its first field is a negative hash of
- * the member ids, and its second field is a hash of the endpoints. For any other cluster, the first field is the exact
- * term of the last change, plus 1.
+ * A cluster with static membership takes its configuration from settings, which may be wrong. For such a cluster, the
+ * first field is a negative hash of the member ids, and the second is a hash of the endpoints. Otherwise the first
+ * field is the term id of the last membership change, plus 1.
  */
 export function configurationHashes(configuration: MemberConfiguration): [ids: number, endpoints: number] {
   const { changeTermId, members } = configuration;
@@ -450,7 +456,7 @@ function isFromNewMember(buffer: AtomicBuffer, offset: number, length: number): 
   return buffer.getInt32(offset + length - TRAILER_LENGTH + OFFSETS.isNew) !== 0;
 }
 
-/** The wall clock of the sender of a message with a trailer. */
+/** Reads the sender's wall clock time from the trailer of a message. The message must have a trailer. */
 export function wallMsOfTrailer(buffer: AtomicBuffer, offset: number, length: number): number {
   return buffer.getInt64Unaligned(offset + length - TRAILER_LENGTH + OFFSETS.wallMs);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides which messages on the consensus channel are accepted from a sender that has the key of a replica. Such a
+ * Decides which messages on the consensus channel are accepted from a sender whose key has the role `replica`. Such a
  * sender may make a backup, and follow the log as a standby. It can't vote, lead, act for a voter or change the
  * members. See docs/internals/transport.md#keys-and-identities.
  */
@@ -17,10 +17,7 @@ interface Message {
   readonly leadershipTermId?: number;
 }
 
-/**
- * The messages that any replica may send. They change nothing, and only the holder of that replica's key can read the
- * response.
- */
+/** The messages that any replica may send. They are read-only, and the response is encrypted for the sender's key. */
 const OPEN_MESSAGES: ReadonlySet<string> = new Set([
   'BackupQuery',
   'HeartbeatRequest',
@@ -47,7 +44,7 @@ const STANDBY_MESSAGES: ReadonlySet<string> = new Set([
 
 export class ReplicaGate {
   readonly #dependencies: Pick<GateDependencies, 'membership' | 'onError'>;
-  /** The standbys whose last message came with the key of a replica. */
+  /** The ids of the standbys whose last message was authenticated with a replica key. */
   readonly #replicaIds = new Set<number>();
   readonly #reportedImages = new WeakSet<Image>();
 
@@ -55,7 +52,7 @@ export class ReplicaGate {
     this.#dependencies = dependencies;
   }
 
-  /** Whether this standby runs with the key of a replica. If so, its votes would not count after a promotion. */
+  /** Whether this standby uses a replica key. If so, its votes would be ignored after a promotion. */
   has(memberId: number): boolean {
     return this.#replicaIds.has(memberId);
   }

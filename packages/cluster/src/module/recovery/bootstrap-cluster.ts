@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A member's part in bootstrapping a cluster. `planStart` decides whether that happens, from the information kept here.
+ * Collects the information from which `planStart` decides whether this member bootstraps a cluster.
  *
  * A member with an empty directory may have belonged to a cluster that still runs, and must not bootstrap a second one.
  * So it first listens for such a cluster, and withholds its disk id until then. See
@@ -23,7 +23,7 @@ const PEER_LIVENESS_TIMEOUTS = 10;
 
 export class ClusterBootstrap {
   readonly #dependencies: ModuleDependencies;
-  /** How much longer the member listens for a cluster that it may have belonged to. */
+  /** The remaining time for which the member listens for an existing cluster that it may have belonged to. */
   #listenNs: number;
   #polledNs: number;
   /** When each of the other voters last queried this member's log state. */
@@ -63,8 +63,8 @@ export class ClusterBootstrap {
   diskIdForResponse(): number | undefined {
     const { memberFiles, membership } = this.#dependencies;
     const { record } = memberFiles;
-    // A cluster's only voter does not respond either while it listens for other members. If it responded, a learner
-    // would conclude that there is nothing to copy.
+    // A cluster's only voter also sends no response while it is still listening. Otherwise a learner would conclude
+    // from the response that there is no data to copy.
     const isListening =
       !this.hasListened && (record.incarnationId === undefined || membership.voters.otherIds.length === 0);
     if (isListening) {
@@ -73,7 +73,7 @@ export class ClusterBootstrap {
     return mayBootstrap(record) ? record.diskId : 0;
   }
 
-  /** Returns the bootstrap inputs of `planStart`. */
+  /** Returns the inputs that `planStart` needs to decide on a bootstrap. */
   info(): Pick<StartInfo, 'probingIds' | 'randomId' | 'hasListened'> {
     const { config, memberFiles, platform } = this.#dependencies;
     const recentNs = this.#polledNs - PEER_LIVENESS_TIMEOUTS * config.electionTimeoutNs;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Collects the details for `assessDisk`, without writing anything. It verifies all data that the member would load: one
- * set of snapshots, and the log after it. Files can be intact and still not belong together, so it also reads what the
- * member's record says about them.
+ * set of snapshots, and the log after it. Intact files may still be inconsistent with each other, so it also reads what
+ * the member record says about them.
  */
 
 import { ArchiveError, type RecordingDescriptor } from '@aeron/archive';
@@ -50,7 +50,7 @@ interface DiskView {
 }
 
 export interface InspectedDisk extends DiskInfo {
-  /** The service files of the newest intact snapshots. Each is complete unless it is too short or marked unverified. */
+  /** The service files of the newest intact snapshots. A file is complete unless it is too short or unverified. */
   readonly intactFiles: FileLists;
   /** Set if a newer snapshot set is unusable only because needed service file blocks are missing. */
   readonly incompleteFiles?: { readonly lists: FileLists; readonly reason: string } | undefined;
@@ -160,7 +160,7 @@ export function* checkLog(disk: DiskView, log: Range): Task<Partial<DiskInfo>> {
   }
 }
 
-/** Pairs the last non-empty stored term with the term that actually begins at its position in the log. */
+/** Returns the last non-empty term in recording.log, with the term event that the log has at its start. */
 function* readTermStart(disk: DiskView, log: Range): Task<DiskInfo['terms']> {
   const stored = disk.recordingLog.terms.findLast((term) => term.termBaseLogPosition < log.stopPosition);
   if (stored === undefined || stored.termBaseLogPosition < log.startPosition) {
@@ -172,7 +172,7 @@ function* readTermStart(disk: DiskView, log: Range): Task<DiskInfo['terms']> {
   return isPadding ? [] : [{ stored, logged: terms[0] }];
 }
 
-/** Finds the last term that begins in the log after the stored commit position. The record may not have it. */
+/** Finds the last term event in the log after the stored commit position. recording.log may not list that term. */
 function* readLastTerm(disk: DiskView, log: Range): Task<DiskInfo['terms']> {
   const startPosition = Math.max(log.startPosition, disk.memberFiles.record.commitPosition);
   const logged = (yield* readTerms(disk, { ...log, startPosition })).terms.at(-1);

@@ -40,18 +40,18 @@ interface SnapshotInstall {
   readonly mayDiscard: boolean;
 }
 
-/** Local copies of snapshots, and the empty log that begins at them. */
+/** The local copies of the snapshots, and the empty log recording that begins at their position. */
 interface InstalledSnapshots {
   readonly snapshots: readonly ReportedSnapshot[];
   readonly logRecordingId?: number;
 }
 
-/** Copies and installs the planned snapshots. @returns false if no member delivered them. */
+/** Copies and installs the snapshots that `plan` selects. @returns false if no member delivered them. */
 export function* installSnapshot(disk: DiskAccess, installation: SnapshotInstall): Task<boolean> {
   const { memberFiles, platform, recordingLog } = disk;
   const { repairCause, plan, incarnationId, space, mayDiscard } = installation;
   if (repairCause.kind !== 'EMPTY') {
-    // The cause is stored first. An archive that has lost recordings may reuse their ids for the copies, so after a
+    // Store the repair cause first. An archive that has lost recordings may reuse their ids for the copies, so after a
     // crash the disk could wrongly look intact.
     yield* memberFiles.storeInBackground({ repairCause });
   }
@@ -93,8 +93,8 @@ export function* installSnapshot(disk: DiskAccess, installation: SnapshotInstall
 }
 
 /**
- * Copies the planned snapshots from the first member that delivers them. If the plan begins at position 0, there is
- * usually nothing to copy: that position has snapshots only if the log was seeded with them.
+ * Copies the snapshots that `plan` selects from the first member that delivers them. If the plan begins at position 0,
+ * there is usually nothing to copy: that position has snapshots only if the log was seeded with them.
  *
  * @returns undefined if the copy failed, or does not fit on the disk.
  */
@@ -123,8 +123,8 @@ function* fetchSnapshots(
       );
       lists = yield* readFileLists(archive, config, snapshots);
     } catch (cause) {
-      // A format that is too new is fatal only if all sources show it, because corruption in a recording without
-      // checksums can look like a newer format.
+      // FORMAT_TOO_NEW is fatal only if the copy from every member fails with it, because corruption in a recording
+      // without checksums can look like a newer format.
       if (isAeronError(cause, 'FORMAT_TOO_NEW') && ++newerCount === sources.length) {
         throw cause;
       }
@@ -176,7 +176,7 @@ export function* createLog(disk: DiskAccess, position: number, format: LogFormat
   }
 }
 
-/** Deletes the recordings that an installation has replaced. Call it when the new log has caught up, and is durable. */
+/** Deletes the recordings that installed snapshots replaced. Call it once the new log is caught up and durable. */
 export function* purgeRetired(disk: DiskAccess): Task<void> {
   const { retiredRecordingIds } = disk.memberFiles.record;
   for (const id of yield* filterClusterRecordings(disk, retiredRecordingIds)) {
@@ -195,7 +195,7 @@ function listedRecordingIds({ recordingLog }: DiskAccess): number[] {
   return recordingLog.entries.filter(({ type }) => type !== 'STANDBY_SNAPSHOT').map(({ recordingId }) => recordingId);
 }
 
-/** Keeps only the ids of the cluster's own recordings, because a corrupt file may name any other recording. */
+/** Keeps only the ids of log and snapshot recordings, because a corrupt file may refer to unrelated recordings. */
 function* filterClusterRecordings({ archive, config }: DiskAccess, recordingIds: readonly number[]): Task<number[]> {
   const streamIds = [config.logStreamId, ...snapshotStreamIds(config)];
   const ids: number[] = [];

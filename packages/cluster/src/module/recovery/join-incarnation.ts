@@ -19,9 +19,9 @@ const NO_PROBE_RESULT: ProbeResult<LogStateReport> = {
 };
 
 /**
- * Finds the incarnation of a member that keeps the data on its disk. The task completes immediately if the member's
- * record names an incarnation. Otherwise it probes the other members until this member can join their incarnation, or
- * bootstrap a new one with them.
+ * Finds the incarnation of a member that starts from its own data, without a repair. The task completes immediately if
+ * the member's record names an incarnation. Otherwise it probes the other members until this member can join their
+ * incarnation, or bootstrap a new one with them.
  *
  * @returns false if the member needs a repair after all.
  * @throws ConfigurationError if the member refuses to start.
@@ -63,7 +63,7 @@ export function joinIncarnation(
   }
 }
 
-/** Like `joinIncarnation`, but non-blocking, and it always stores the changes and the recording log edit. */
+/** Like `joinIncarnation`, but does not block, and stores `extraChanges` and `editLog` even if the id is the same. */
 export function* joinIncarnationWith(
   dependencies: ModuleDependencies,
   incarnationId: number,

@@ -45,7 +45,7 @@ import { otherArchives } from './startup-file-repair.ts';
 
 const CHECK_INTERVAL_NS = 1_000_000_000;
 const SCRUB_INTERVAL_NS = 10_000_000_000;
-/** The maximum number of archives in the hello message, which must fit one message at the minimum term length. */
+/** The maximum number of archives in `ModuleHello`, so that it fits one message at the minimum term length. */
 const MAX_ARCHIVE_COUNT = 10;
 
 /** Marks snapshots as invalid, so that the member neither loads them nor offers them to other members. */
@@ -62,8 +62,8 @@ export function* invalidateSnapshots(dependencies: ModuleDependencies, unusable:
 }
 
 /**
- * Sends the hello message to services of this implementation. The hello tells the services which messages they may use.
- * It also names the incarnation id, the voters, and the archives that have copies of the services' files.
+ * Sends `ModuleHello` to the services, which must not be Java services. It tells them which message types they may use,
+ * the incarnation id, the voters, and the archives that have copies of their files.
  */
 export function sendServiceHello({ archive, config, memberFiles, membership, serviceLink }: HelloDependencies): void {
   const { incarnationId = NO_INCARNATION } = memberFiles.record;
@@ -79,9 +79,7 @@ export function sendServiceHello({ archive, config, memberFiles, membership, ser
 type HelloDependencies = Pick<LogDependencies, 'archive' | 'config' | 'memberFiles' | 'membership' | 'serviceLink'>;
 
 export class RecoveryMonitor {
-  /**
-   * Whether the leader is missing entries that this member knows to be committed. No snapshot may then replace them.
-   */
+  /** Whether the leader lacks entries that this member knows to be committed. If so, it installs no snapshot. */
   hasRejectedLeader = false;
   readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
@@ -97,7 +95,7 @@ export class RecoveryMonitor {
   /** The end of the log at the last check, if the member was in an election. */
   #electionPosition: number | undefined;
   #lastReason = '';
-  /** The last rewrite request of a service that `poll` has seen. A new request triggers a check immediately. */
+  /** The last file rewrite request that `poll` has seen. A new request triggers a check immediately. */
   #seenRequest: object | undefined;
 
   constructor(dependencies: LogDependencies, view: ConsensusView, recoveryProbe: RecoveryProbe, isHelloSent: boolean) {
@@ -107,7 +105,7 @@ export class RecoveryMonitor {
     this.#isHelloSent = isHelloSent;
   }
 
-  /** Must be called every few milliseconds. @throws a `restartRequest`. */
+  /** Must be called every few milliseconds. @throws the error from `restartRequest`, to restart the member. */
   poll(nowNs: number): void {
     const request = this.#dependencies.serviceLink.rewriteRequests[0];
     if (this.#tasks.isEmpty && (nowNs >= this.#checkAtNs || request !== this.#seenRequest)) {
@@ -138,7 +136,7 @@ export class RecoveryMonitor {
     this.#tasks.close();
   }
 
-  /** A member serves even with corrupt service files, so a completed election does not prove a repair. */
+  /** Logs the end of a repair once no service file is corrupt. A member can complete an election before that. */
   #logIfRepaired(): void {
     const { aeron, config } = this.#dependencies;
     if (this.#resolutionLoggers.length > 0 && readFileWarnings(aeron.countersReader, config.clusterId).length === 0) {
@@ -161,8 +159,8 @@ export class RecoveryMonitor {
       yield* this.#transferLeadership();
       throw restartRequest(reason);
     }
-    // Delay the scrub until a background change has finished, because the scrub would complete that change with
-    // blocking syncs.
+    // Don't scrub while a change is being stored in the background, because the scrub would block until that change is
+    // synced.
     const isScrubDue = nowNs >= this.#scrubAtNs && !memberFiles.isStoring;
     if (isScrubDue) {
       this.#scrubAtNs = nowNs + SCRUB_INTERVAL_NS;
@@ -227,8 +225,8 @@ export class RecoveryMonitor {
   }
 
   /**
-   * Requests newer snapshots if the disk is exhausted, because the member can't record the entries that would free
-   * space.
+   * If the disk is full, requests a repair from newer snapshots, because the member can't record the log entries that
+   * would free space.
    */
   #checkFreeSpace(probeReplies: readonly LogStateReport[], endPosition: number): void {
     const dependencies = this.#dependencies;
@@ -252,7 +250,7 @@ export class RecoveryMonitor {
     const { memberFiles, membership } = this.#dependencies;
     const probeResult = { probeReplies: yield* this.#recoveryProbe.queryMembers(), hasJavaMember: false };
     while (memberFiles.isStoring) {
-      yield 'AWAIT_EARLIER_CHANGE'; // Otherwise the change below would block for its syncs too.
+      yield 'AWAIT_EARLIER_CHANGE'; // Otherwise the change below would block on the earlier change's syncs.
     }
     const incarnationId =
       chooseIncarnation(memberFiles.record, membership.repairIds.length, probeResult) ?? NO_INCARNATION;
@@ -284,7 +282,8 @@ export class RecoveryMonitor {
   }
 
   /**
-   * Handles corrupt recordings. @param isNeeded whether the next start needs the data; if not, only peers may need it.
+   * Handles corrupt recordings. @param isNeeded whether this member needs the data to start, or only its peers may need
+   * it.
    */
   *#repair(reason: MessageText, isNeeded: boolean): Task<void> {
     const { clusterClock, counters, onError, readiness, membership } = this.#dependencies;

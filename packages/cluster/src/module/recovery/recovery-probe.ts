@@ -12,9 +12,9 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 
-/** The number of newest snapshot sets in a report. With ten services, it still fits one message at any term length. */
+/** How many of the newest snapshot sets a report lists. With ten services, the report still fits one message. */
 const NEWEST_SETS = 10;
-/** The maximum wait for replies, in election timeouts. The wait doubles up to this limit, like the wait of a ballot. */
+/** The maximum wait for replies, as a multiple of the election timeout. The wait doubles up to this limit. */
 const MAX_WAIT_TIMEOUTS = 2 ** MAX_BALLOT_DOUBLINGS;
 
 const EMPTY_LOG_STATE: Omit<LogStateReport, 'correlationId' | 'memberId'> = {
@@ -126,7 +126,7 @@ export class RecoveryProbe {
         this.#waitNs = Math.min(Math.max(this.#waitNs, 2 * expired.waitNs), maxWaitNs);
       }
     } else if (message.type === 'CanvassPosition' && message.protocolVersion < MEMBER_PROTOCOL_VERSION) {
-      // A Java member does not reply to the probe, so its `CanvassPosition` stands in for the reply.
+      // A Java member does not reply to the probe, so use its `CanvassPosition` message as the reply.
       const { followerMemberId: memberId, leadershipTermId: candidateTermId, logPosition } = message;
       for (const correlationId of this.#probes.keys()) {
         this.#recordReport({ ...EMPTY_LOG_STATE, correlationId, memberId, candidateTermId, logPosition });
@@ -141,7 +141,7 @@ export class RecoveryProbe {
     }
   }
 
-  /** Replies to a query with the data of the member record. It reports an empty log, unless `info` overrides that. */
+  /** Replies to a query with the values from the member record. Reports an empty log, unless `info` overrides it. */
   respond({ correlationId, memberId }: LogStateQuery, info: Partial<LogStateReport>): void {
     const { config, memberFiles, recordingLog } = this.#dependencies;
     const { diskId, incarnationId = NO_INCARNATION, origin, vote } = memberFiles.record;
@@ -157,7 +157,7 @@ export class RecoveryProbe {
     });
   }
 
-  /** Replies to a query for a running member. If the archive fails, it sends nothing, and the requester retries. */
+  /** Replies to a query while the member is running. If the archive fails, it sends nothing, and the peer retries. */
   report(query: LogStateQuery, { archive, recording }: LogDependencies, hasJavaPeer: boolean): void {
     const { config, memberFiles, onError, recordingLog } = this.#dependencies;
     const send = (startPosition: number): void => {

@@ -46,7 +46,7 @@ export function requestInstall(dependencies: ModuleDependencies, repairCause: Re
       dependencies.memberFiles.change({ repairCause });
     }
   } catch (error) {
-    // Ignore a full disk, so that the member still restarts. The restart drops any earlier change that did not fit.
+    // Ignore a full disk, so that the member still restarts. The restart drops any change that could not be written.
     if (!isOutOfSpace(error)) {
       throw error;
     }
@@ -58,8 +58,8 @@ export function requestInstall(dependencies: ModuleDependencies, repairCause: Re
  * Requests the other members' data, and installs it.
  *
  * @param logEnd a log position at or beyond everything that the member has acknowledged. Undefined if that is unknown.
- * @returns false if the disk is only outdated and no repair is possible; the member then uses that disk after all. For
- * any other cause, the task waits until it can repair the member.
+ * @returns false if the disk is only outdated and no repair is possible; the member then continues with its own data.
+ *   For any other cause, the task waits until it can repair the member.
  */
 export function* repairMember(
   disk: DiskAccess,
@@ -108,8 +108,8 @@ export function* repairMember(
         return true;
       }
     }
-    // The member gives up only after an election timeout, because its streams may not be connected in the first
-    // recovery probe.
+    // Give up only after an election timeout, because the streams to the other members may not be connected during the
+    // first recovery probe.
     if (repairCause.kind === 'OUTDATED' && !space.hasDiscarded && probeResult.waitedMs >= settings.electionTimeoutMs) {
       return false;
     }

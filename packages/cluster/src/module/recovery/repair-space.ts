@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Frees disk space for an installation of snapshots. If a member has space for both the old and the new data, it keeps
- * the old data until it switches to the new. Otherwise it deletes the old data first. Even then it remembers its votes
- * and where its log ended, so it is like a member whose snapshots are corrupt. See
+ * Frees disk space so that a member can install snapshots. If the member has space for both the old and the new data,
+ * it keeps the old data until it switches to the new. Otherwise it deletes the old data first. It still remembers its
+ * votes and where its log ended, just like a member whose snapshots are corrupt. See
  * docs/internals/recovery.md#low-disk-space.
  */
 import { ArchiveError } from '@aeron/archive';
@@ -29,7 +29,7 @@ export class RepairSpace {
    */
   spareRecordingIds: readonly number[] | undefined;
   readonly #disk: DiskAccess;
-  /** The snapshots whose files did not fit. */
+  /** The snapshot set whose service files did not fit on the disk at the last attempt. */
   #tooLarge: { readonly logPosition: number; readonly lists: FileLists } | undefined;
   #isWaiting = false;
 
@@ -52,8 +52,8 @@ export class RepairSpace {
 
   /**
    * Frees space after copying snapshots failed on a full disk. After the first failure, it deletes the old recordings.
-   * After a further failure, it truncates the largest service file, whose end is copied again later. It never deletes a
-   * whole service file, because only the snapshots can tell which files are still needed.
+   * After a further failure, it truncates the largest service file, and the removed part is copied again later. It
+   * never deletes a whole service file, because only the snapshots can tell which files are still needed.
    */
   *onFailedCopy(error: unknown): Task<void> {
     if (error instanceof ArchiveError && error.errorCode === 'STORAGE_SPACE' && this.spareRecordingIds !== undefined) {
@@ -73,8 +73,8 @@ export class RepairSpace {
       yield* this.#discardRecordings();
       this.#deleteOtherFiles(lists);
     }
-    // The files may use a part of the disk reserve. The other members may be below their reserves too, and need this
-    // member before they can delete anything.
+    // The files may use a part of the disk reserve. The other members may be low on space too, and may need this member
+    // for a quorum before they can delete anything.
     const neededBytes = Math.ceil(missingLength + 2 * EXHAUSTED_FRACTION * storageReserveBytes);
     const fits = usableDiskBytes(disk) >= neededBytes;
     this.#tooLarge = fits ? undefined : { logPosition, lists };

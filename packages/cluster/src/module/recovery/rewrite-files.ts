@@ -19,7 +19,7 @@ function lengthIn(lists: FileLists, serviceId: number, name: string): number {
   return lists[serviceId]?.find((file) => file.name === name)?.length ?? 0;
 }
 
-/** Returns the positions of the snapshots to skip, so that the replay rewrites as much missing data as possible. */
+/** Returns the positions of the newest snapshots to skip, so that a longer replay rewrites the most missing data. */
 export function* snapshotsToSkip(
   disk: DiskAccess,
   log: LogExtent,

@@ -13,17 +13,17 @@ import { logEvent } from '../base/member-events.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 const MAX_WAITING = 64;
-/** A running service flushes its files only every 2 s, so the member checks them at this interval, this many times. */
+/** How often and how many times to check for a service's files. A running service flushes them only every 2 s. */
 const WRITE_WAIT_NS = 1e9;
 const WRITE_WAIT_COUNT = 10;
-/** An endpoint becomes part of a channel, so it must not contain further parameters. */
+/** An endpoint is inserted into a channel URI, so it must not be able to inject further URI parameters. */
 const ENDPOINT_PATTERN = /^[\w.:%[\]-]{1,255}:\d{1,5}$/;
 
 type StandbySnapshot = Omit<RecordingLogEntry, 'type' | 'isValid'>;
 
 interface Notification {
   readonly snapshots: readonly StandbySnapshot[];
-  /** Undefined until the position is committed. */
+  /** When to add the snapshots to the recording log. Undefined until their log position is committed. */
   dueNs: number | undefined;
 }
 

@@ -8,7 +8,7 @@ import type { MemberInbox } from '../peers/member-inbox.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 import type { RecoveryProbe } from './recovery-probe.ts';
 
-/** The `Readiness` subject of a repair, from the discovery of its cause until the member has caught up. */
+/** The key under which a repair is reported to `Readiness`, from its detection until the member has caught up. */
 export const REPAIR_SUBJECT = 'repair';
 
 /** The reason for a repair whose cause is a full disk. No data is corrupt then, and waiting may not help. */

@@ -70,7 +70,7 @@ import { DISK_FULL_REASON, type DiskAccess, type Peers, REPAIR_SUBJECT } from '.
 import { StartingMember } from './starting-member.ts';
 import { StartupFileRepair } from './startup-file-repair.ts';
 
-/** The maximum snapshot installations per start. Otherwise a disk that corrupts each copy would fill up with copies. */
+/** Limits snapshot installations per start. Otherwise a disk that corrupts every copy would fill up with them. */
 const MAX_INSTALL_COUNT = 3;
 const UNPROTECTED_WARNING =
   'this archive does not verify the log with checksums. A power failure can lose acknowledged messages, unless the archive has ' +
@@ -86,7 +86,7 @@ export interface StartedMember extends Peers {
   /** A member that runs an extension has neither `hangDetector` nor `serviceProgress`. */
   readonly hangDetector?: HangDetector;
   readonly serviceProgress?: ServiceProgress;
-  /** Whether the services are of this implementation, and so understand the hello message of `sendServiceHello`. */
+  /** Whether the services were sent `ModuleHello`. Java services don't understand it, so they never get it. */
   readonly isHelloSent: boolean;
 }
 
@@ -109,8 +109,8 @@ export function* startMember(
   if (syncLevel === undefined) {
     dependencies.logger.log('WEAK_DURABILITY', UNPROTECTED_WARNING);
   } else {
-    // The member shares its service files before its own repair. That repair may wait for another member that needs
-    // these files.
+    // Serve the service files to other members before this member's repair starts. That repair may wait for another
+    // member that needs these files.
     shareFiles(archive, config).onDone = ({ error }) => {
       if (error !== undefined && !isAeronError(error, 'CLOSED')) {
         dependencies.onError(error);
@@ -199,7 +199,7 @@ function* recoverDisk(disk: DiskAccess, member: StartingMember): Task<void> {
     const { repairCause } = assessment;
     if (repairCause !== undefined && installCount === 0) {
       if (disk.membership.voters.otherIds.length === 0 && repairCause.kind !== 'EMPTY') {
-        yield* withPolling(member, member.listen()); // by listening, it may discover other voters that can repair it
+        yield* withPolling(member, member.listen()); // other voters that can repair this member may contact it
       }
       checkHasSource(disk, repairCause);
     }
@@ -219,7 +219,7 @@ function* recoverDisk(disk: DiskAccess, member: StartingMember): Task<void> {
         );
       }
       if (assessment.row === 'LOG_CORRUPT' && repairCause.kind === 'LOST') {
-        // Store the cause, because the next start may not detect the cause again: the log may look intact by then.
+        // Store the repair cause, because the log may look intact at the next start.
         yield* memberFiles.storeInBackground({ repairCause });
       }
       const logLeadershipTermId = recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE;
@@ -278,8 +278,8 @@ function checkServiceCount(
 }
 
 /**
- * Repairs corrupt files of the services from the other members, or arranges that the log rewrites them. The services
- * start even if some corruption remains, and keep requesting those parts.
+ * Repairs corrupt service files by copying from other members, or by making the log replay rewrite them. The services
+ * start even if some corruption remains, and keep requesting the corrupt blocks.
  */
 function* repairFiles(disk: DiskAccess, { intactFiles: lists, incompleteFiles, log }: InspectedDisk): Task<void> {
   const reason = incompleteFiles === undefined ? yield* findFileCorruption(disk, lists) : undefined;
@@ -353,7 +353,7 @@ function* stopRecordings({ archive, recordingLog }: DiskAccess): Task<void> {
   }
 }
 
-/** Applies the assessment to the member's files, once the member has decided to use its disk. */
+/** Applies the result of `assessDisk` to the member's files, once the member has decided to use its own data. */
 function* acceptDisk(
   disk: DiskAccess,
   { unusable }: DiskInfo,
@@ -428,7 +428,7 @@ function* invalidateLostSnapshots(
   }
 }
 
-/** Removes the stored terms whose log was not durable yet when the machine lost power. */
+/** Removes the terms from recording.log whose log entries were not durable yet when the machine lost power. */
 function* removeLostTerms(
   { memberFiles, recordingLog }: ModuleDependencies,
   { terms, appendPosition }: RecoveredState,
@@ -457,7 +457,7 @@ function* addRecoveryCounter(dependencies: ModuleDependencies, plan: RecoveryPla
   return yield* until('ADD_RECOVERY_COUNTER', () => aeron.getCounter(id));
 }
 
-/** The cluster time of the snapshots to load; 0 without any. */
+/** The cluster time of the snapshots to load, or 0 if there are none. */
 function snapshotTime({ recordingLog }: ModuleDependencies, { snapshots }: RecoveryPlan): number {
   const entry = recordingLog.entries.find(
     ({ type, recordingId }) => type === 'SNAPSHOT' && recordingId === snapshots?.moduleRecordingId,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A member that has not started yet. It talks to the other members, but neither votes nor follows a leader.
+ * A member in its startup phase. It talks to the other members, but neither votes nor follows a leader.
  *
  * It queries their log states, replies to their queries, and lets `planStart` decide how to continue.
  * `join-incarnation.ts` and `repair-member.ts` execute that decision.
@@ -28,7 +28,7 @@ import { filterByIncarnation } from './recovery-probe.ts';
 import type { DiskAccess, Peers } from './start-dependencies.ts';
 import { WaitReporter } from './wait-reporter.ts';
 
-/** After this many election timeouts, all running voters are assumed to have replied. */
+/** A voter that has not replied within this many election timeouts is assumed to be down. */
 const PROBE_TIMEOUTS = 2;
 
 type Decision = Extract<StartPlan, { readonly incarnationId: number }>;
@@ -40,22 +40,22 @@ type LocalReport = Partial<Pick<LogStateReport, 'isBootstrapping' | 'hasLostData
 type NextProbe = () => Task<ProbeResult<LogStateReport>>;
 
 export class StartingMember {
-  /** Whether a voter did not reply to the last recovery probe. */
+  /** Whether at least one voter failed to reply to the last recovery probe. */
   hasAwaitedMembers = false;
   readonly #disk: DiskAccess;
   readonly #peers: Peers;
   readonly #configurations: ConfigurationExchange;
   readonly #bootstrap: ClusterBootstrap;
   readonly #waitReporter: WaitReporter;
-  /** Each member's last query, while replies are deferred because this member is still listening. */
+  /** The last unanswered query of each member. Replies are deferred until the bootstrap delay has elapsed. */
   readonly #openQueries = new Map<number, LogStateQuery>();
   #localReport: LocalReport = {};
   /** The replies to the last recovery probe. */
   #reports: readonly LogStateReport[] = [];
-  /** The latest term in which there was contact with a leader. */
+  /** The latest term in which a message from a leader was received. */
   #leadershipTermId = NULL_VALUE;
   #leaderContactNs = Number.NEGATIVE_INFINITY;
-  /** The `planStart` rule that made the last decision. */
+  /** The rule of `planStart` that produced the most recent startup decision. */
   #row: StartRule | undefined;
 
   constructor(disk: DiskAccess, peers: Peers) {
@@ -101,7 +101,7 @@ export class StartingMember {
     this.endWait();
   }
 
-  /** Clears the reported wait. Call it once there are enough replies. */
+  /** Stops reporting that the member is waiting. Call it once enough members have replied. */
   endWait(): void {
     this.#waitReporter.clear();
   }
@@ -116,11 +116,11 @@ export class StartingMember {
   }
 
   /**
-   * Starts a series of recovery probes, with at most one probe in each election timeout. If the series lasts long, the
-   * member reports to the operator what it is waiting for.
+   * Starts a series of recovery probes, with at most one probe in each election timeout. If the probes continue for
+   * long, the member tells the operator what it is waiting for.
    *
    * @param localReport what this member reports about itself from now on, when it replies to the probes of other
-   * members.
+   *   members.
    */
   beginProbes(localReport: LocalReport, repairCause: RepairCause | undefined): NextProbe {
     const { config, counters, memberFiles, platform, membership } = this.#disk;
@@ -130,8 +130,8 @@ export class StartingMember {
     let requestedNs = Number.NEGATIVE_INFINITY;
     let probeReplies: readonly LogStateReport[] = [];
     return function* (this: StartingMember) {
-      // A restored member withholds its disk id while it listens. It may decide only on replies that it gets
-      // afterwards, so it finishes listening before it probes.
+      // A restored member withholds its disk id during the bootstrap delay, and may decide only on replies that arrive
+      // after the delay. So it waits for the delay before it probes.
       if (awaitsIncarnation(memberFiles.record) || membership.voters.otherIds.length === 0) {
         yield* this.listen();
       }
@@ -222,8 +222,8 @@ export class StartingMember {
   }
 
   /**
-   * Persists that another cluster contacted this member, so that it still refuses to start if that cluster is
-   * unreachable after a restart.
+   * Stores the address of a peer from another cluster that contacted this member. After a restart, the member then
+   * still refuses to start, even if that cluster is unreachable.
    */
   #storeForeignMember(): void {
     const { memberFiles } = this.#disk;

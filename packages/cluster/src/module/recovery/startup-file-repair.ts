@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Copies the files of the services from the other members. The files belong either to the member's own snapshots or to
- * snapshots that it has copied. See docs/internals/recovery.md#service-files.
+ * Copies the files of the services from the other members. These are the files that a snapshot lists, whether this
+ * member took the snapshot or copied it. See docs/internals/recovery.md#service-files.
  */
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { AeronError, plainText, type Task, withFields } from '@aeron/core/internal';
@@ -30,18 +30,20 @@ export class StartupFileRepair {
   readonly #disk: DiskAccess;
   readonly #copier: FileCopier;
   #lastFailure = '';
-  /** The data still missing after the last attempt. Set only if the snapshots' source responded throughout. */
+  /**
+   * A summary of the data that the last attempt could not copy. Set only if the first source member kept responding.
+   */
   #lastMissingData: string | undefined;
 
-  /** @param intact the files that this member is known to have. */
+  /** @param intact the files that are known to be intact on this member. */
   constructor(disk: DiskAccess, intact: FileLists) {
     this.#disk = disk;
     this.#copier = new FileCopier(disk.platform, disk.config.servicesDirectoryName, intact);
   }
 
   /**
-   * Copies as much of the wanted files as the other members have. Any member can serve as a source, even one that waits
-   * for a repair itself, because the snapshot specifies what each file must contain.
+   * Copies as much of the wanted files as the other members have. Any member can serve as a source, even one that is
+   * waiting for a repair itself, because the copied data is verified against the snapshot.
    *
    * @param firstId the member to try first.
    * @throws Error if the disk of this member fails.
@@ -71,9 +73,9 @@ export class StartupFileRepair {
   }
 
   /**
-   * Copies the wanted files, and decides whether the result is good enough. Missing blocks are accepted only if the
-   * services can run without them, and if the member `firstId` turned out in two attempts to be missing them too. One
-   * attempt is not enough, because that member's retention may just have deleted the snapshots with their files.
+   * Copies the wanted files, and decides whether the snapshots are usable. Missing blocks are accepted only if the
+   * services can run without them, and if two attempts show that the member `firstId` is missing them too. One attempt
+   * is not enough, because that member's retention may just have deleted the snapshots with their files.
    *
    * @returns whether the member may use the snapshots.
    * @throws the errors of `copy`.

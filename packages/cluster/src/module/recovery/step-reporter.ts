@@ -6,7 +6,7 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 const READINESS_SUBJECT = 'start';
 const REPORT_DELAY_NS = 5e9;
 
-/** What the steps wait for, by the names that the start task yields. Any other step is reported by its name. */
+/** What each startup step waits for, by step name. For any other step, only its name is reported. */
 const WAIT_DESCRIPTIONS: Readonly<Record<string, string>> = {
   CONNECT_ARCHIVE: 'its archive to respond',
   LISTEN: 'aeron.cluster.bootstrap.delay to elapse',

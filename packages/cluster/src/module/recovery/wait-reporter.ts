@@ -12,7 +12,7 @@ import { CONSENSUS_SUBJECT } from '../../status/readiness.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 const READINESS_SUBJECT = 'wait';
-/** A reason is reported only after this many consecutive probes agree, because one probe is not a consistent view. */
+/** A cause is reported only after this many consecutive probes find it, because one probe is not a consistent view. */
 const PROBE_COUNT = 3;
 
 export class WaitReporter {
@@ -54,7 +54,7 @@ export class WaitReporter {
     this.#code = undefined;
     this.#reportedText = '';
     const { readiness } = this.#dependencies;
-    // The election may have to wait for the same members, so only its end shows that the problem is resolved.
+    // Keep reporting a problem until the election ends, because the election may have to wait for the same members.
     if (readiness.textOf(READINESS_SUBJECT) !== undefined) {
       readiness.report(
         READINESS_SUBJECT,
@@ -65,7 +65,7 @@ export class WaitReporter {
     }
   }
 
-  /** Returns the advice for a wait, with the fixes that lose no data first. */
+  /** Returns the advice for a cause of waiting. The fixes that lose no data come first. */
   #adviceFor(code: Wait['code'], repairCause: RepairCause | undefined): string[] {
     const { config, membership } = this.#dependencies;
     switch (code) {

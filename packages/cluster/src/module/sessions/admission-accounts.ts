@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The state that admission keeps for each caller and each session. */
+/** The state that admission control keeps for each caller and each session. */
 import { CallerAccount, SessionAccount } from './fair-scheduler.ts';
 
 /** Each byte of an invalid request in the log adds this many bytes to the caller's penalty. */
 const INVALID_BYTE_WEIGHT = 16;
 const PENALTY_DECAY_BYTES = 16 * 1024;
 const MAX_PENALTY_BYTES = 64 * 1024 * 1024;
-/** The minimum penalty after a rejection. It keeps the caller's messages under validation for some seconds. */
+/** The minimum penalty after a rejection. It ensures that the caller's messages are validated for several seconds. */
 const REJECTION_PENALTY_BYTES = 64 * 1024;
 
 /**
@@ -16,7 +16,7 @@ const REJECTION_PENALTY_BYTES = 64 * 1024;
 export class AdmissionCaller extends CallerAccount {
   readonly identity: string;
   penaltyBytes = 0;
-  /** Whether an invalid request of this caller has reached the log since the last review. */
+  /** Whether an invalid request from this caller has entered the log since the last call of `review`. */
   #hasNewPenalty = false;
 
   constructor(identity: string) {
@@ -30,7 +30,7 @@ export class AdmissionCaller extends CallerAccount {
     this.penaltyBytes = Math.min(this.penaltyBytes + INVALID_BYTE_WEIGHT * Math.max(length, 0), MAX_PENALTY_BYTES);
   }
 
-  /** Must be called when validation keeps a message of this caller out of the log. */
+  /** Must be called when validation rejects a message from this caller before it enters the log. */
   onRejected(): void {
     this.penaltyBytes = Math.max(this.penaltyBytes, REJECTION_PENALTY_BYTES);
   }
@@ -53,11 +53,14 @@ export class AdmissionCaller extends CallerAccount {
  */
 export class AdmissionSession extends SessionAccount {
   declare readonly caller: AdmissionCaller;
-  /** The message's validation state. `unverified` means that an `early` validation did not accept the message. */
+  /**
+   * The state of the message's validation. `early` means that a pre-check against possibly stale state is running.
+   * `unverified` means that the pre-check did not accept the message, so a full validation must follow.
+   */
   validation: 'none' | 'early' | 'unverified' | 'pending' | 'accepted' | 'rejected' = 'none';
-  /** The query that asks the service about the message, while a validation is pending. */
+  /** The id of the query that asks the service to validate the message, while that validation is pending. */
   validationQueryId = 0;
-  /** For a batch that is being split: the number of remaining calls, and the offset of the first. */
+  /** For a batch that is being split: the number of calls not yet appended, and the offset of the first of them. */
   remainingCount = 0;
   remainingOffset = 0;
   /** Whether the disks were full when admission started to handle the message. */

@@ -28,10 +28,10 @@ export class FullDiskAdmission {
   /**
    * Validates a message, and appends its accepted calls.
    *
-   * @param isDiskFull whether the disks are full now. A message whose admission started while the disks were full is
-   * finished by this class, even if there is free space again.
+   * @param isDiskFull whether the disks are full now. It can be false, because this class finishes each message whose
+   *   admission started while the disks were full.
    * @returns true when each call of the message is appended or rejected. Until then the message must be delivered
-   * again.
+   *   again.
    */
   offer(session: AdmissionSession, incoming: IngressMessage, isDiskFull: boolean): boolean {
     const { bytes } = incoming.buffer;
@@ -65,7 +65,7 @@ export class FullDiskAdmission {
     return false;
   }
 
-  /** Appends a message that has one call. @returns false if it has to wait. */
+  /** Appends a message that contains a single call. @returns false if the message must wait. */
   #appendCall(session: AdmissionSession, incoming: IngressMessage): boolean {
     const { scheduler } = this.#fairness;
     const load = { callCount: 1, estimatedNs: 0, length: incoming.length };

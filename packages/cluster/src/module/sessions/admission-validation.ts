@@ -4,9 +4,9 @@
  * only for a caller that has sent invalid requests, for a large command, and while the disks are full. See
  * docs/internals/typed-services.md#validation.
  *
- * A validation waits until the service has applied all earlier entries, so a session would get only one large command
- * into each commit. Such a command therefore gets an early validation first. An early validation does not wait, so it
- * sees an older state, and can only accept the command, not reject it.
+ * A full validation waits until the service has applied all earlier entries, which would limit a session to one large
+ * command per commit. A large command therefore first gets a pre-check (`early`), which does not wait. The pre-check
+ * may see stale state, so it can accept the command, but can't reject it.
  */
 import { needsSchemaValidation } from '@aeron/core/internal';
 import type { ServiceLink } from '../base/service-link.ts';
@@ -29,12 +29,12 @@ export class Validation {
     this.#fairness = fairness;
   }
 
-  /** Whether the service validates messages, and queries can reach it without the log. */
+  /** Whether the service supports validation, and queries can be sent to it without going through the log. */
   get isPossible(): boolean {
     return this.#serviceLink.capabilities.validates && this.#queries.isPossible;
   }
 
-  /** Starts a validation of the session's next message, if needed. @returns whether it may enter the log now. */
+  /** Starts to validate the session's next message, if needed. @returns whether the message may enter the log now. */
   mayAppend(session: AdmissionSession, incoming: IngressMessage, isDiskFull: boolean): boolean {
     const { validation, remainingCount, caller } = session;
     if (validation === 'none' && remainingCount === 0) {
@@ -56,7 +56,7 @@ export class Validation {
     this.#requestValidation(session, incoming, 'validation', isDiskFull);
   }
 
-  /** Records a validation result. @returns false if no session waits for it. */
+  /** Records a validation result. @returns false if no session is waiting for this result. */
   onResult(clusterSessionId: number, queryId: number, isAccepted: boolean): boolean {
     const session = this.#fairness.findSession(clusterSessionId);
     if (session?.validationQueryId !== queryId) {

@@ -26,7 +26,7 @@ import { appendToLog, type IngressMessage } from './ingress-message.ts';
 import type { DiversionListener, Queries } from './queries.ts';
 
 export class Admission implements CostListener, DiversionListener {
-  /** Whether the log records that the disks are low. The service then validates each message. */
+  /** Whether a log entry has recorded that disk space is low. The service then validates each message. */
   isDiskFull = false;
   readonly #dependencies: SessionDependencies;
   readonly #serviceLink: ServiceLink;
@@ -38,7 +38,7 @@ export class Admission implements CostListener, DiversionListener {
   readonly #splitter: BatchSplitter;
   readonly #batchReader = newSessionBatchReader();
 
-  /** @param ingressJob is woken when a waiting message may be able to pass. */
+  /** @param ingressJob the job to wake when a throttled message may be admitted. */
   constructor(dependencies: SessionDependencies, serviceLink: ServiceLink, queries: Queries, ingressJob: Job) {
     this.#dependencies = dependencies;
     this.#serviceLink = serviceLink;
@@ -50,12 +50,12 @@ export class Admission implements CostListener, DiversionListener {
     this.#splitter = new BatchSplitter(dependencies, serviceLink, this.#fairness);
   }
 
-  /** Whether the service can be asked about each call before it enters the log. */
+  /** Whether the service can validate each call before it enters the log. */
   validatesCalls(): boolean {
     return this.#serviceLink.capabilities.hasTypedCalls && this.#validation.isPossible;
   }
 
-  /** Must be called when the term has ended. */
+  /** Must be called when the leadership term has ended. */
   reset(): void {
     this.#fairness.reset();
   }
@@ -95,9 +95,9 @@ export class Admission implements CostListener, DiversionListener {
   }
 
   /**
-   * Like `offerMessage`, but if the message is appended, the small messages of the same session that directly follow it
-   * are appended with it, under the same checks and in the same time slice. Messages that need a separate cost estimate
-   * or validation are not batched.
+   * Like `offerMessage`, but also appends the small messages of the same session that directly follow the message. They
+   * share its admission checks and its time slice. Messages that need a separate cost estimate or validation are not
+   * batched.
    */
   offerBatch(incoming: IngressMessage, header: Header): boolean {
     const { publisher } = this.#dependencies;
@@ -131,7 +131,7 @@ export class Admission implements CostListener, DiversionListener {
     return this.#offerQuery(incoming, true, () => this.#queries.add(incoming, 'query'));
   }
 
-  /** Like `offerQuery`, for a reader at a standby. @param send returns false if the services are back pressured. */
+  /** Like `offerQuery`, for a read-only session on a standby. @param send returns false on back pressure. */
   offerReaderQuery(incoming: IngressMessage, send: (queryId: number) => boolean): boolean {
     return this.#offerQuery(incoming, false, () => {
       const queryId = this.#queries.takeId();
@@ -151,14 +151,14 @@ export class Admission implements CostListener, DiversionListener {
     }
   }
 
-  /** Handles a query that no service will respond to. The query counts as done. */
+  /** Counts a query as done, because no service will respond to it. */
   onDiverted(queryId: number): void {
     this.#fairness.scheduler.onDone(-1, queryId);
   }
 
   /**
-   * Records the delay of the sampled message if it has reached the services. Call it whenever the commit position may
-   * have moved, and after queries were released to the services.
+   * One message at a time is sampled to measure the delay from admission to the services. This records the delay once
+   * that message has arrived. Call it when the commit position may have moved, and after releasing queries.
    */
   checkDelay(nowNs: number): void {
     this.#fairness.checkDelay(nowNs, this.#queries.releasedId);
@@ -175,7 +175,7 @@ export class Admission implements CostListener, DiversionListener {
     if (session === undefined) {
       return send() !== undefined;
     }
-    // Reset the progress from any earlier attempt to append this query as a message.
+    // Discard the state of any earlier attempt to append this query to the log as an ordinary message.
     session.validation = 'none';
     session.remainingCount = 0;
     const { scheduler } = this.#fairness;

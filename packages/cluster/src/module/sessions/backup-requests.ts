@@ -36,7 +36,7 @@ interface RequestFields {
 interface PendingBackupRequest {
   readonly name: 'BackupQuery' | 'HeartbeatRequest' | 'StandbySnapshot';
   readonly client: ConnectingClient;
-  /** Authenticates, authorises and serves a request, step by step. @returns whether it is done. */
+  /** Handles the request once it is authenticated and authorised. @returns whether it is done. */
   readonly serve: (client: ConnectingClient) => boolean;
 }
 
@@ -44,7 +44,9 @@ export class BackupRequests {
   readonly #dependencies: SessionDependencies;
   readonly #standby: StandbyNotifications;
   #pending: PendingBackupRequest[] = [];
-  /** The next request's session id. It is negative, unlike a client's, and unique, for the authenticator's sake. */
+  /**
+   * The next request's session id. The authenticator needs unique ids, so these are negative, unlike those of clients.
+   */
   #nextSessionId = -2;
   /** The response channel of the last logged backup, so that its repeated queries are logged only once. */
   #lastBackupChannel: string | undefined;
@@ -119,7 +121,7 @@ export class BackupRequests {
     }
     const { config } = this.#dependencies;
     const { version = CLUSTER_PROTOCOL_VERSION, encodedCredentials } = fields;
-    // A replica is restricted like a client, so that it can't make this member write to the channels of other peers.
+    // A replica key gets the same restrictions as a client, so that it can't direct responses to other peers' channels.
     const requester = identity.startsWith('replica:') ? { identity, isBackup: true } : 'member';
     const client = new ConnectingClient(
       this.#dependencies,
@@ -181,9 +183,10 @@ export class BackupRequests {
     const term = recordingLog.terms.at(-1);
     return (
       term !== undefined &&
-      // After a membership change, the response waits for the next term. Until then the change may be rolled back.
+      // After a membership change, the response waits for the next term, because until then the change may be rolled
+      // back.
       membership.configuration.changeTermId < term.leadershipTermId &&
-      // Also send the configuration, because `BackupResponse` has no member roles. A Java backup skips it.
+      // Also send the configuration, because `BackupResponse` has no member roles. A Java backup ignores this message.
       stream.send('MemberConfiguration', configurationMessage(membership, view.isConfigurationCommitted, true)) &&
       stream.send('BackupOrigin', {
         correlationId,

@@ -21,9 +21,9 @@ import type { FairAdmission } from './fair-admission.ts';
 import type { WorkItem } from './fair-scheduler.ts';
 import { appendToLog, type IngressMessage, type Payload } from './ingress-message.ts';
 
-/** The estimated run time of a kind of call that the service has never run. */
+/** The run time that is assumed for a kind of call that the service has not run yet. */
 const UNKNOWN_COST_NS = 50 * NS_PER_MS;
-/** A batch is split so that the service needs at most about this long per entry. */
+/** A batch is split so that the service's estimated run time per log entry stays below this limit. */
 const MAX_PART_NS = 25 * NS_PER_MS;
 
 /** Consecutive calls that go into one entry of the log. */
@@ -55,7 +55,9 @@ export class BatchSplitter {
     this.#fairness = fairness;
   }
 
-  /** Appends as much of the message as the session's time slice allows. @returns whether all of it is in the log. */
+  /**
+   * Appends as much of the message as the session's time slice allows. @returns whether all of it has been appended.
+   */
   append(session: AdmissionSession, incoming: IngressMessage): boolean {
     while (!this.#fairness.scheduler.staysThrottled(session) && this.#appendPart(session, incoming)) {
       if (session.remainingCount === 0) {
@@ -65,7 +67,7 @@ export class BatchSplitter {
     return false;
   }
 
-  /** Appends the whole message, or the next calls of a batch. @returns false if it has to wait. */
+  /** Appends the message, or the next calls of a batch that is being split. @returns false if the message must wait. */
   #appendPart(session: AdmissionSession, incoming: IngressMessage): boolean {
     const { scheduler } = this.#fairness;
     const { clusterSessionId, buffer, offset, length } = incoming;
@@ -96,7 +98,7 @@ export class BatchSplitter {
   }
 
   /**
-   * Chooses the batch's calls for the next entry. A malformed call takes all remaining bytes, and the service rejects
+   * Chooses the calls for the next log entry. A malformed call extends to the end of the batch, and the service rejects
    * it.
    */
   #nextPart(session: AdmissionSession, bytes: Uint8Array, start: number, end: number, count: number): Part {

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Builds the components that serve clients, and opens and closes them together: ingress, authentication, open sessions.
- */
+/** Creates, opens and closes the components that serve clients: the ingress, authentication and the open sessions. */
 
 import { peerWarner } from '@aeron/client/internal';
 import { PeerQuotas } from '@aeron/codecs/internal';
@@ -85,7 +83,8 @@ export class ClientFrontend {
     if (isLeader || !this.readers.isServing) {
       this.ingress.open(isLeader);
     }
-    // Open the ingress first, so that it listens before any client discovers this leader and sends a SETUP frame.
+    // The ingress was opened first, so that it is listening before a client discovers this leader and sends a SETUP
+    // frame.
     if (isLeader) {
       this.#openClients.onBecomeLeader(nowNs / NS_PER_MS, isStartup);
     }
@@ -113,7 +112,9 @@ export class ClientFrontend {
     return this.#openClients.get(clusterSessionId)?.stream.sendBytes(bytes) ?? false;
   }
 
-  /** Drops the clients, because the term has ended. A standby keeps its ingress open for its readers. */
+  /**
+   * Drops the clients, because the leadership term has ended. A standby keeps its ingress open for read-only sessions.
+   */
   leaveTerm(): void {
     this.#requests.isBetweenTerms = true;
     this.admission.reset();

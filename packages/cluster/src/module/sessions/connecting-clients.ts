@@ -36,14 +36,14 @@ import {
 import { ResponseStream } from './response-stream.ts';
 
 const NO_SESSION = -1;
-/** How many clients beyond the session limit may wait for a rejection. Each costs a publication. */
+/** How many clients beyond the session limit may wait to be sent a rejection. Each of them needs a publication. */
 const REJECTED_CLIENTS_MAX = 64;
-/** Like `REJECTED_CLIENTS_MAX`, but per identity, so that other identities still get responses. */
+/** Like `REJECTED_CLIENTS_MAX`, but per identity, so that one identity can't block the responses to the others. */
 const MAX_REJECTED_PER_PEER = 16;
 const MAX_DETAIL_LENGTH = 1000;
 const NOT_LOGGABLE: Rejection = { code: EventCode.ERROR, detail: 'the session cannot be written to the log' };
 const SESSION_LIMIT: Rejection = { code: EventCode.ERROR, detail: 'concurrent session limit' };
-/** The maximum length of a principal that fits into the log and the snapshots of both implementations. */
+/** The maximum length of a principal that fits into the log and the snapshots, both here and in Java Aeron. */
 const MAX_PRINCIPAL_LENGTH = 4096;
 
 export class ConnectingClients {
@@ -52,7 +52,7 @@ export class ConnectingClients {
   readonly #onOpened: (client: ConnectingClient) => void;
   readonly #sessions: PeerQuotas;
   readonly #requests: PeerQuotas;
-  /** During `poll`: the number of pending publications seen so far, per identity. */
+  /** Used during `poll`: the number of response publications that the driver is still adding, per identity. */
   readonly #addingCounts = new Map<Identity, number>();
   #clients: ConnectingClient[] = [];
 
@@ -93,8 +93,8 @@ export class ConnectingClients {
     const deadlineMs = nowMs + config.sessionTimeoutNs / NS_PER_MS;
     const duplicate = this.#clients.find((client) => client.isDuplicate(request));
     if (duplicate !== undefined) {
-      // A duplicate request extends the deadline, unless the client was challenged. A challenged client may have missed
-      // the challenge, and gets a new one only after the deadline.
+      // A duplicate request extends the deadline, unless the client was challenged. That client may have missed the
+      // challenge, and can get a new one only after its deadline has expired.
       duplicate.deadlineMs = duplicate.isChallenged ? duplicate.deadlineMs : deadlineMs;
       return;
     }
@@ -178,14 +178,14 @@ export class ConnectingClients {
     try {
       return client.principal !== undefined && this.#open(client, client.principal, nowMs);
     } catch (error) {
-      // Reject the client, or the error would recur in each duty cycle. One cause is a principal that is too long.
+      // Reject the client, or the error would recur in each duty cycle. For example, the principal may be too long.
       this.#dependencies.onError(toError(error));
       client.rejection = NOT_LOGGABLE;
       return false;
     }
   }
 
-  /** Whether this identity has too many pending publications, which would delay others in the driver's queue. */
+  /** Whether the driver is adding so many publications for this identity that more would delay other identities. */
   #mustDefer(identity: Identity): boolean {
     const earlier = this.#clients.filter(
       ({ request, stream }) => request.identity === identity && (stream.isAdding || stream.isDeferred),
@@ -203,7 +203,7 @@ export class ConnectingClients {
     }
   }
 
-  /** Whether one more client of this identity may wait for its response. */
+  /** Whether the limits on connecting clients allow one more client with this identity. */
   #mayWait(identity: Identity): boolean {
     const ownCount = this.#clients.filter(({ request }) => request.identity === identity).length;
     return (
@@ -212,10 +212,7 @@ export class ConnectingClients {
     );
   }
 
-  /**
-   * Whether another identity has a session. If not, this identity's requests delay no other client, and are not rate
-   * limited.
-   */
+  /** Whether another identity has a session. Only then are this identity's connect requests rate limited. */
   #hasOtherOwners(identity: Identity): boolean {
     return [...this.#dependencies.state.sessions].some((session) => sessionOwner(session) !== identity);
   }
@@ -308,7 +305,9 @@ export class ConnectingClients {
     return true;
   }
 
-  /** Closes the client's own previous session, if any. @returns whether there is a free session slot. */
+  /**
+   * Closes the session that the client asks to replace, if the client owns it. @returns whether a session slot is free.
+   */
   #freeSessionSlot(clientInfo: string, principal: Uint8Array): boolean {
     const { sessions } = this.#dependencies.state;
     const old = replacedSession(clientInfo, sessions);
@@ -354,7 +353,7 @@ export class ConnectingClients {
   }
 }
 
-/** Sets the minimum term length. Returns the channel unchanged if it is malformed or too long. */
+/** Sets the channel's term length to the minimum. Returns the channel unchanged if it is malformed or too long. */
 function withMinTermLength(responseChannel: string): string {
   try {
     const uri = ChannelUri.parse(responseChannel);
@@ -384,7 +383,7 @@ export interface ConnectRequest {
   readonly correlationId: number | bigint;
   readonly responseStreamId: number;
   readonly responseChannel: string;
-  /** Correlation id of the image on which the request arrived. It distinguishes this client's messages from others. */
+  /** Correlation id of the image on which the request arrived. It identifies the later messages of this client. */
   readonly imageId: number;
   readonly identity: Identity;
   /** The session id of the request's image. It does not identify the sender, as publications can choose their ids. */
@@ -408,7 +407,7 @@ export class ConnectingClient implements SessionProxy {
   /** The client's principal, once it is authenticated. */
   principal: Uint8Array | undefined;
   isChallenged = false;
-  /** The state for the event log. */
+  /** The session state that was last written to the event log. */
   loggedState: SessionState = 'CONNECTING';
 
   constructor(
@@ -439,7 +438,7 @@ export class ConnectingClient implements SessionProxy {
     );
   }
 
-  /** Handles the response to a challenge. It counts only if it comes from the publication that sent the request. */
+  /** Handles a challenge response. It is ignored unless it comes from the publication that sent the connect request. */
   onChallengeResponse(correlationId: number | bigint, encodedCredentials: Uint8Array, imageId: number): void {
     if (imageId === this.request.imageId && this.authentication.onChallengeResponse(encodedCredentials)) {
       this.correlationId = correlationId;

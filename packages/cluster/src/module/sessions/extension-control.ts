@@ -10,7 +10,7 @@ import type { ConsensusModuleControl } from '../base/consensus-module-extension.
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { ClientFrontend } from './client-frontend.ts';
 
-/** Creates the calls that an extension may make to its module. */
+/** Creates the `ConsensusModuleControl` through which an extension calls the consensus module. */
 export function extensionControl(
   dependencies: SessionDependencies,
   clients: ClientFrontend,
@@ -50,14 +50,14 @@ export function extensionControl(
   };
 }
 
-/** Checks that a message's SBE header has a non-cluster schema, so that it can't pass for a cluster message. */
+/** Checks that a message's SBE header has a non-cluster schema, so that it can't be mistaken for a cluster message. */
 function checkSchema(message: Uint8Array): void {
   checkArgument('message', message, Expect.bytes);
   const schemaId = (message[SCHEMA_ID_OFFSET] ?? 0) | ((message[SCHEMA_ID_OFFSET + 1] ?? 0) << 8);
   if (message.length < CLUSTER_SCHEMA.header.length || schemaId === CLUSTER_SCHEMA.id) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`an extension message must start with an SBE header of its own schema: schemaId=${schemaId} length=${message.length}`,
+      withFields`an extension message must start with an SBE header whose schema id is not that of the cluster: schemaId=${schemaId} length=${message.length}`,
     );
   }
 }

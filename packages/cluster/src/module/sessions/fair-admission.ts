@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Divides the time of the services fairly among the callers. `fair-scheduler.ts` has the rules. This file gives them
- * their inputs: the accounts of callers and sessions, the costs that the services report, and the delay until a message
- * reaches the services. See docs/internals/consensus.md#admission.
+ * Divides the services' processing time fairly among the callers. `fair-scheduler.ts` has the rules, and this file
+ * supplies their inputs: the accounts of callers and sessions, the costs that the services report, and the delay until
+ * a message reaches the services. See docs/internals/consensus.md#admission.
  */
 import type { ServiceCostsFields } from '@aeron/codecs/internal-cluster';
 import type { ServiceLink } from '../base/service-link.ts';
@@ -11,7 +11,9 @@ import { AdmissionCaller, AdmissionSession } from './admission-accounts.ts';
 import { FairScheduler, type ServiceRoute, type WorkItem } from './fair-scheduler.ts';
 import type { IngressMessage } from './ingress-message.ts';
 
-/** The maximum admitted but unfinished work, in service time. Under overload, a cheap call waits about this long. */
+/**
+ * The limit on admitted but unfinished work, as processing time. Under overload, a cheap call waits about this long.
+ */
 const MAX_IN_FLIGHT_NS = 100e6;
 const REVIEW_INTERVAL_NS = 1e9;
 const MAX_NAMED_CALLERS = 4;
@@ -23,17 +25,17 @@ export class FairAdmission {
   readonly #serviceLink: ServiceLink;
   readonly #sessions = new Map<number, AdmissionSession>();
   readonly #callers = new Map<string, AdmissionCaller>();
-  /** The last log position that each service has finished, by service id. `#queryIds` has the last query ids. */
+  /** The last log position and the last query id that each service has processed, indexed by service id. */
   readonly #logPositions: number[];
   readonly #queryIds: number[];
-  /** The callers that had to wait since the last review. */
+  /** The callers that were throttled since the last call of `review`. */
   readonly #throttledSinceReview = new Set<AdmissionCaller>();
   readonly #label: string;
   #labelNames = '';
   #reviewAtNs = 0;
   /** Whether the services were asked for their next cost report. */
   #hasRequested = false;
-  /** The message whose delay is being measured. */
+  /** The sampled message, whose delay from admission to the services is being measured. */
   #probe: { readonly route: ServiceRoute; readonly positionOrQueryId: number; readonly startNs: number } | undefined;
 
   constructor(dependencies: SessionDependencies, serviceLink: ServiceLink) {
@@ -54,7 +56,7 @@ export class FairAdmission {
     this.#hasRequested = false;
   }
 
-  /** Finds or opens the sender's account. @returns undefined if a service reports no costs, as Java services don't. */
+  /** Finds or creates the sender's account. @returns undefined if a service, such as a Java one, reports no costs. */
   sessionOf({ clusterSessionId, image, relayedFor }: IngressMessage): AdmissionSession | undefined {
     let session = this.#sessions.get(clusterSessionId);
     if (session === undefined && this.#serviceLink.reportsCosts) {
@@ -89,7 +91,7 @@ export class FairAdmission {
     positionOrQueryId: number,
     canProbe: boolean,
   ): void {
-    // The delay matters only while a session waits, so it is measured only then.
+    // Measure the delay only while a session is throttled, because it is not needed otherwise.
     if (canProbe && this.#probe === undefined && this.scheduler.throttledAccounts.size > 0) {
       this.#probe = { route, positionOrQueryId, startNs: this.#dependencies.platform.clock.nanoTime() };
     }
@@ -163,8 +165,8 @@ export class FairAdmission {
   }
 
   /**
-   * Updates the counters. The `throttledCallers` label names the heaviest callers, without numbers, to limit metric
-   * series.
+   * Updates the counters. The label of `throttledCallers` names the callers with the most work in flight. It has no
+   * numbers, because each new label creates a metric series.
    */
   #updateCounters(): void {
     const { throttledCallers, admittedWork } = this.#dependencies.counters;

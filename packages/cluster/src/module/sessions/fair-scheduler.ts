@@ -1,52 +1,51 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The admission rules, without I/O. They decide whose message may go to the services now. Work is in flight if it is
- * admitted but not yet done. See docs/internals/consensus.md#admission.
+ * The admission control rules, without I/O. They decide whose message may go to the services next. Work is in flight if
+ * it is admitted but not yet done. Its cost is the processing time that the services spend on it. See
+ * docs/internals/consensus.md#admission.
  *
- * - Capacity: the in-flight work may take the services only a short time.
- * - Fairness: among the waiting callers, the one that will have used the least service time goes first. The same rule
+ * - Capacity: the services must be able to process all in-flight work within a short time.
+ * - Fairness: the waiting caller whose total cost, including its next message, is lowest goes first. The same rule
  *   orders the sessions of one caller.
  * - Aging: a message that has waited long may skip the queue. Otherwise a session would wait for its cost times the
- *   number of busy sessions, even if that cost was only a pause of the service.
- * - Windows: a time estimate can be wrong. So the number of in-flight calls starts low, and grows only while the calls
+ *   number of busy sessions, even if a pause of the service inflated that cost.
+ * - Windows: a cost estimate can be wrong. So the limit on in-flight calls starts low, and grows only while the calls
  *   turn out to be cheap.
  */
 import { NS_PER_MS } from '@aeron/core/internal';
 
-/**
- * The service time by which a caller may exceed its fair share, so that cheap callers don't alternate on every call.
- */
+/** The processing time by which a caller may exceed its fair share, so that callers don't alternate on each call. */
 const FAIR_SHARE_SLACK_NS = 2 * NS_PER_MS;
 /**
- * While the service is underutilised, the slack grows by this much per waiting session. A caller may use about one
- * slack of service time per pass over the ingress. Many sessions make a pass slow, so a fixed slack would leave the
- * service idle.
+ * While the service is underutilised, a caller's slack grows by this much per waiting session. The slack limits how
+ * much processing time a caller gets per poll of the ingress. Many sessions make each poll slow, so a fixed slack would
+ * leave the service idle.
  */
 const SLACK_PER_SESSION_NS = 0.2 * NS_PER_MS;
 const MAX_SLACK_NS = 50 * NS_PER_MS;
 /** An account (a caller or a session) is overdue when it has waited this long without any in-flight work. */
 const OVERDUE_NS = 1000 * NS_PER_MS;
-/** The fraction of the service's time that the overdue accounts of one queue may get by skipping the queue (aging). */
+/** The fraction of processing time that the overdue accounts of one queue may get by skipping it (aging). */
 const AGING_FRACTION = 0.25;
 /**
  * Unused aging budget (see `AGING_FRACTION`) accumulates for up to this long, so that several cheap messages can skip
  * the queue in one pass over the ingress.
  */
 const AGING_BURST_NS = 200 * NS_PER_MS;
-/** The estimate for a session whose calls have not been measured yet. */
+/** The estimated processing time per call, for a session whose calls have not been measured yet. */
 const INITIAL_CALL_NS = 5 * NS_PER_MS;
 const INITIAL_WINDOW = 2;
 /**
- * The minimum limit on in-flight calls (window) of a caller, and of a session whose calls have been measured. A service
+ * The lower bounds of the window (the limit on in-flight calls) of a measured session and of a caller. A service
  * reports progress only after several messages, so a smaller window would stall.
  */
 const SESSION_WINDOW = 16;
 const CALLER_WINDOW = 32;
-/** A window shrinks when it was not used for this long. */
+/** An in-flight window shrinks if it was not fully used for this long. */
 const WINDOW_PERIOD_NS = 250 * NS_PER_MS;
 /**
- * To keep a service busy, a session's in-flight calls must add up to this much service time. Work that is still in
- * transit through the log comes on top.
+ * To keep a service busy, a session's in-flight calls must add up to this much processing time, not counting calls that
+ * are still in transit through the log.
  */
 const BUSY_NS = 10 * NS_PER_MS;
 /**
@@ -56,20 +55,20 @@ const BUSY_NS = 10 * NS_PER_MS;
 const DELAYS_PER_WINDOW = 4;
 const PEAK_DECAY = 0.9;
 const MAX_DELAY_NS = 500 * NS_PER_MS;
-/** The service time charged per byte, which models network and disk at 250 MB/s. */
+/** The processing time charged per message byte, which models network and disk at 250 MB/s. */
 const BYTE_NS = 4;
 const MAX_IN_FLIGHT_BYTES = 4 * 1024 * 1024;
 
-/** The base class of the accounts of callers and sessions. */
+/** Tracks the processing time and the in-flight calls of one caller or one session. */
 class Account {
-  /** The service time used by the account. It is raised after an idle period, so that idle time earns no credit. */
+  /** The processing time that the account has used. Raised after an idle period, so idle time earns no credit. */
   spentNs = 0;
-  /** Calls that are admitted and not done, and their estimated time. */
+  /** The number of calls that are admitted but not done, and their estimated processing time. */
   inFlightCount = 0;
   inFlightNs = 0;
-  /** The estimated cost of the waiting message. For a caller, it is that of its first waiting session. */
+  /** The estimated processing time of the waiting message. For a caller, that of its first waiting session. */
   pendingNs = 0;
-  /** The service time by which the account may exceed its fair share before its time slice ends. */
+  /** The processing time by which the account may exceed its fair share before it must let others go first. */
   slackNs = FAIR_SHARE_SLACK_NS;
   /** From this time on, the account is overdue and may skip the queue (aging). Each admission resets this time. */
   overdueAtNs = Number.POSITIVE_INFINITY;
@@ -106,9 +105,9 @@ class Account {
 
 /** A fair queue of callers, or of the sessions of one caller. */
 class FairQueue {
-  /** The virtual time of the queue. An account in the queue counts as having used at least this much service time. */
+  /** The queue's virtual time: the lower bound for the `spentNs` of every account in the queue. */
   clockNs = 0;
-  /** The minimum virtual finish time of the waiting accounts: their used time after their next message. */
+  /** The lowest virtual finish time among the waiting accounts: the time used, including the next message. */
   minFinishNs = Number.POSITIVE_INFINITY;
   #lowestNs = Number.POSITIVE_INFINITY;
   /** The queue's aging budget is exhausted until this time. Each queue has its own budget. */
@@ -134,14 +133,14 @@ class FairQueue {
     return account.isPromoted || pendingNs <= this.remainingNsOf(account);
   }
 
-  /** The service time that an account may still use before its time slice ends. */
+  /** The processing time that an account may still use before it must let other accounts go first. */
   remainingNsOf({ spentNs, inFlightNs, slackNs }: Account): number {
     return this.minFinishNs + slackNs - spentNs - inFlightNs;
   }
 
   /**
-   * Lets an account that has waited too long skip the queue: the service time that it used beyond its fair share no
-   * longer counts. Other accounts keep their time slices, so that a slow pass over the ingress can still admit many
+   * Lets an account that has waited too long skip the queue, by forgiving the processing time that it used beyond its
+   * fair share. Other accounts keep their allowance, so that one slow poll of the ingress can still admit many
    * messages.
    */
   promoteIfOverdue(account: Account, nowNs: number): void {
@@ -167,13 +166,13 @@ export class CallerAccount extends Account {
 
 export class SessionAccount extends Account {
   readonly caller: CallerAccount;
-  /** The average service time of the session's recent calls. */
+  /** The average processing time of the session's recent calls. */
   callNs: number;
   /** The total estimated run time of the session's in-flight calls. */
   estimatedNs = 0;
   /** The last pass over the ingress in which the session was throttled. */
   throttledPass = 0;
-  /** The service time and the number of calls that were reported since the last estimate. */
+  /** The processing time and the number of calls that the services reported since the last estimate. */
   newNs = 0;
   newCount = 0;
   #pastNs = 0;
@@ -189,7 +188,7 @@ export class SessionAccount extends Account {
     return this.#pastCount > 0;
   }
 
-  /** Updates the average cost of a call. Earlier reports lose half their weight each time. */
+  /** Updates the average processing time per call. Each update halves the weight of the earlier reports. */
   updateEstimate(): void {
     this.#pastNs = this.#pastNs / 2 + this.newNs;
     this.#pastCount = this.#pastCount / 2 + this.newCount;
@@ -206,7 +205,7 @@ export interface WorkItem {
   /** The total estimated run time of the message's calls, or 0 if the service reports no estimates. */
   readonly estimatedNs: number;
   readonly length: number;
-  /** Whether each call is a separate entry. Then `length` is the length of all these entries in the log. */
+  /** Whether each call is a separate log entry. If so, `length` is the total length of those entries. */
   readonly isBatch?: boolean;
 }
 
@@ -214,12 +213,12 @@ interface AdmittedItem extends WorkItem {
   readonly session: SessionAccount;
   /** The log position at the end of the message, or the id of the query. */
   readonly position: number;
-  /** The calls that were already counted as done. */
+  /** The number of the item's calls that have already been counted as done. */
   doneCount: number;
   next: AdmittedItem | undefined;
 }
 
-/** Returns how many of an item's calls are done at a position. A position within a batch counts proportionally. */
+/** Returns how many of an item's calls are done once the services reach `position`. A batch counts pro rata. */
 function doneCountOf({ callCount, isBatch, length, position: end }: AdmittedItem, position: number): number {
   if (position >= end) {
     return callCount;
@@ -227,13 +226,13 @@ function doneCountOf({ callCount, isBatch, length, position: end }: AdmittedItem
   return isBatch === true ? Math.min(Math.ceil((callCount * (position - end + length)) / length), callCount - 1) : 0;
 }
 
-/** The two routes to the services. Each route keeps its messages in order. */
+/** The two routes to the services: through the log, or directly as a query. Each keeps its messages in order. */
 export type ServiceRoute = 'log' | 'queries';
 
 export class FairScheduler {
-  /** The estimated service time of all work that is admitted but not yet done. */
+  /** The estimated processing time of all work that is admitted but not yet done. */
   inFlightNs = 0;
-  /** The sessions whose next message waits. */
+  /** The sessions whose next message is waiting for admission. */
   readonly throttledAccounts = new Set<SessionAccount>();
   readonly #maxInFlightNs: number;
   readonly #fairQueue = new FairQueue();
@@ -268,7 +267,7 @@ export class FairScheduler {
     }
   }
 
-  /** Removes the waiting sessions that offered nothing in this pass, so that they don't block others. */
+  /** Removes the throttled sessions that offered no message in this pass, so that they don't block others. */
   removeInactive(): void {
     for (const session of this.throttledAccounts) {
       if (session.throttledPass !== this.#pass) {
@@ -282,7 +281,7 @@ export class FairScheduler {
     if (!session.isMeasured) {
       return INITIAL_WINDOW;
     }
-    // Add the other sessions' in-flight work, or this session would get less service time than they do.
+    // Add the other sessions' in-flight work, or this session would get less processing time than they do.
     const targetNs = BUSY_NS + DELAYS_PER_WINDOW * this.#peakDelayNs + this.inFlightNs - session.inFlightNs;
     const adaptive = session.adaptiveWindow(this.#nowNs, this.#periodNs());
     return Math.max(SESSION_WINDOW, Math.min(adaptive, Math.ceil(targetNs / Math.max(session.callNs, 1))));
@@ -290,7 +289,7 @@ export class FairScheduler {
 
   /**
    * Returns how many more calls a session may add to the message that was just admitted. The limits are the in-flight
-   * windows, the session's time slice, and the capacity of the services.
+   * windows, the session's fair share, and the capacity of the services.
    */
   maxBatchSize(session: SessionAccount): number {
     const { caller } = session;
@@ -324,8 +323,8 @@ export class FairScheduler {
   mayAdmit(session: SessionAccount, { callCount, estimatedNs, length }: WorkItem): boolean {
     const { caller } = session;
     session.pendingNs = Math.max(callCount * session.callNs, estimatedNs) + length * BYTE_NS;
-    // Exclude a promoted session's cost from the caller check, because the caller's time slice is sized for its first
-    // waiting session and might never fit this cost. The cost still counts as service time of the caller.
+    // Exclude a promoted session's cost from the caller check. The caller's allowance is sized for its first waiting
+    // session, and might never cover this cost. The caller is still charged for it afterwards.
     const isCallerEligible = this.#fairQueue.isEligible(caller, session.isPromoted ? 0 : session.pendingNs);
     const isSessionEligible = caller.fairQueue.isEligible(session, session.pendingNs) && isCallerEligible;
     return (isSessionEligible && this.#hasCapacity() && this.#isWithinWindows(session)) || this.throttle(session);
@@ -360,7 +359,7 @@ export class FairScheduler {
     this.#updateInFlightCost(session);
   }
 
-  /** Charges the session and its caller for time that a service spent on the session. */
+  /** Charges the session and its caller for processing time that a service spent on the session's calls. */
   onCost(session: SessionAccount, durationNs: number): void {
     session.spentNs += durationNs;
     session.caller.spentNs += durationNs;
@@ -380,7 +379,7 @@ export class FairScheduler {
     }
   }
 
-  /** Records a delay. It uses the minimum of the last two, so that one slow sync does not raise the in-flight limit. */
+  /** Records the delay from admission to the services. Uses the lower of the last two, to ignore one slow sync. */
   onDelay(delayNs: number): void {
     this.#delayNs = Math.min(delayNs, this.#lastDelayNs, MAX_DELAY_NS);
     this.#lastDelayNs = delayNs;
@@ -431,7 +430,7 @@ export class FairScheduler {
 
   /**
    * Lets overdue accounts skip the queue, the longest waiting first, until they have used `AGING_FRACTION` of the
-   * service's time. A session skips only the other sessions of its caller, so a caller gains no time by opening many
+   * processing time. A session skips only the other sessions of its caller, so a caller gains no time by opening many
    * sessions.
    */
   #promoteOverdue(): void {
@@ -465,10 +464,7 @@ export class FairScheduler {
     }
   }
 
-  /**
-   * Recomputes the cost of the session's in-flight calls, so that a caller whose calls become costly is throttled
-   * early.
-   */
+  /** Recomputes the cost of the session's in-flight calls, so that calls that become slow are throttled quickly. */
   #updateInFlightCost(session: SessionAccount): void {
     const changeNs =
       Math.max(Math.round(session.inFlightCount * session.callNs), session.estimatedNs) - session.inFlightNs;

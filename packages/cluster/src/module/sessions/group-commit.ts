@@ -6,13 +6,13 @@
  */
 import { NS_PER_MS } from '@aeron/core/internal';
 
-/** The minimum number of uncommitted entries for which the ingress waits. */
+/** The leader pauses its ingress only once a batch has at least this many uncommitted entries. */
 const MIN_ENTRY_COUNT = 128;
-/** The ingress does not wait for a batch of this length or more, because a larger one would gain little. */
+/** The ingress is not paused if this many bytes are uncommitted, because a larger batch would gain little. */
 const FULL_BATCH_LENGTH = 1024 ** 2;
 /**
- * The maximum wait. It is longer than the commit latency of a busy machine. If commits take even longer, several
- * batches are in flight concurrently.
+ * The maximum time for which the ingress is paused. It is longer than the commit latency of a busy machine. If commits
+ * take even longer, several batches are in flight concurrently.
  */
 const MAX_WAIT_NS = 25 * NS_PER_MS;
 
@@ -24,7 +24,7 @@ interface AppendedLog {
 export class GroupCommit {
   /** The deadline of the current wait. */
   deadlineNs = 0;
-  /** The end of the batch for whose commit the ingress waits; 0 if it does not wait. */
+  /** The ingress is paused until this position is committed. 0 if it is not paused. */
   #awaitedPosition = 0;
   /**
    * The start of the current batch, as a position and an entry count. Both are reset when the commit position passes
@@ -45,13 +45,13 @@ export class GroupCommit {
     return this.#awaitedPosition > 0;
   }
 
-  /** Whether this commit position ends a wait. */
+  /** Whether this commit position lets the paused ingress resume. */
   isReleasedBy(commitPosition: number): boolean {
     return this.#awaitedPosition > 0 && commitPosition >= this.#awaitedPosition;
   }
 
   /**
-   * Decides whether the ingress waits for the current batch to be committed. Call it when the leader has appended
+   * Decides whether to pause the ingress until the current batch is committed. Call it when the leader has appended
    * everything from its ingress.
    */
   onIngressDrained(nowNs: number, commitPosition: number, { endPosition, entryCount }: AppendedLog): void {

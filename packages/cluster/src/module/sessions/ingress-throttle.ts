@@ -6,8 +6,8 @@
  */
 
 /**
- * The minimum lag for which the leader waits. With small term buffers, a voter drops off the live log before it lags
- * this far. The throttle is then disabled, because the leader could not wait long enough to help.
+ * The leader waits only for a voter that lags by more than this. With small term buffers, a voter drops off the live
+ * log before it lags this far, so the throttle never applies. It could not wait long enough to help.
  */
 const MIN_LAG_LENGTH = 4 * 1024 ** 2;
 /** The leader does not wait for a voter that has recorded nothing for this long. */
@@ -26,7 +26,7 @@ export class IngressThrottle {
   #isDisabled = false;
 
   /**
-   * Whether the leader leaves the messages of clients unread in this duty cycle.
+   * Whether the leader must skip reading client messages in this duty cycle.
    *
    * @param slowestPosition the position that the slowest voter on the live log has recorded.
    * @param termLength the term length of the log. A follower can lag by about one and a half term lengths.

@@ -41,7 +41,7 @@ import type { RelayedClients } from './relayed-clients.ts';
 import type { UnusedStreams } from './unused-streams.ts';
 
 /**
- * The reassembly limit for all peers together exceeds the limit for one peer by at least this much, because a peer may
+ * The total memory limit for message reassembly exceeds the per-peer limit by at least this much, because a peer may
  * exceed its own limit by one message of this size.
  */
 const MAX_BUFFER_BYTES = 32 * 1024 * 1024;
@@ -167,7 +167,7 @@ export class Ingress {
 
 /**
  * Returns the channels on which the member listens for clients. A follower does not listen on a multicast group: the
- * leader receives from those clients too, so they must not be redirected.
+ * leader receives the same messages, so the follower must not redirect those clients.
  */
 function ingressChannels(config: ConsensusModuleConfig, isLeader: boolean): readonly string[] {
   const uri = ChannelUri.parse(config.ingressChannel);
@@ -216,7 +216,7 @@ export class ClientRequests {
   readonly #trySnapshot: () => boolean;
   /** Whether the request that was routed last must be delivered again. */
   #isDeferred = false;
-  /** Whether a message had to wait in this pass. */
+  /** Whether any message was deferred in the current pass over the ingress. */
   #hasDeferred = false;
   /** Whether a throttled image may still have unread messages. */
   #hasBacklog = false;
@@ -375,9 +375,7 @@ export class ClientRequests {
     return isConsumed ? ControlledAction.CONTINUE : ControlledAction.ABORT;
   }
 
-  /**
-   * Rejects a message that is too large for the log, and closes its session, whose later messages would follow a gap.
-   */
+  /** Rejects a message that is too large for the log. Closes its session, so that later messages can't skip it. */
   #rejectTooLong(clusterSessionId: number, length: number): void {
     const { onError, publisher, state } = this.#dependencies;
     state.sessions.close(clusterSessionId, 'SERVICE_ACTION');
@@ -420,7 +418,7 @@ export class ClientRequests {
     return false;
   }
 
-  /** Binds a session from an earlier leader to the first ingress image whose sender may continue it. */
+  /** Binds a session that an earlier leader opened to this ingress image, if the sender may resume the session. */
   #tryBind(clusterSessionId: number, image: Image, presentedSecret?: number | bigint): boolean {
     const session = this.#dependencies.state.sessions.get(clusterSessionId);
     const isUnbound = session !== undefined && this.#openClients.get(clusterSessionId)?.imageId === undefined;

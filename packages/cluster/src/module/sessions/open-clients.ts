@@ -27,7 +27,7 @@ import { clusterInfo, type HostDependencies, sessionEvent } from '../base/sessio
 import type { ConnectingClient, ConnectRequest } from './connecting-clients.ts';
 import { ResponseStream } from './response-stream.ts';
 
-/** The time for which the leader tries to send a close notice. */
+/** How long the leader keeps trying to tell a client that its session was closed. */
 const CLOSE_NOTICE_MS = 5_000;
 const IPC_CHANNEL = 'aeron:ipc';
 const KEY_LENGTH = 12;
@@ -53,7 +53,7 @@ type PendingEvent = 'OPENED' | 'NEW_LEADER' | undefined;
 
 interface OpenClient {
   readonly stream: ResponseStream;
-  /** Unknown for a session from a snapshot. */
+  /** The authenticated principal. Undefined for a session that was loaded from a snapshot. */
   readonly principal: Uint8Array | undefined;
   readonly counter: SessionCounter;
   /**
@@ -101,8 +101,8 @@ export class OpenClients {
   /** The ingress images in which a message was throttled since the last poll. */
   readonly #throttledImages = new Set<Image>();
   /**
-   * The throttled images whose sender was seen alive. Only for these does an `activeTransportCount` of 0 mean that the
-   * sender died; it is also 0 for new and IPC images.
+   * The throttled images whose sender has been seen alive. For these, an `activeTransportCount` of 0 means that the
+   * sender died. For other images it may not, because it is also 0 for new and IPC images.
    */
   readonly #liveImages = new WeakSet<Image>();
   /** The images that have not been read to their end since they were first throttled. */
@@ -133,7 +133,7 @@ export class OpenClients {
     return [...this.#clients].flatMap(([id, { imageId }]) => (imageId === undefined ? (sessions.get(id) ?? []) : []));
   }
 
-  /** Takes over a client that just got its session. */
+  /** Starts managing a client whose session has just been opened. */
   add(opener: ConnectingClient): void {
     const { sessionId, stream, principal, request } = opener;
     const { clientInfo, imageId, ingressSessionId, sourceIdentity } = request;
@@ -145,8 +145,8 @@ export class OpenClients {
   /**
    * Handles a retried connect request whose session is already open. If the OK event was already sent, the retry shows
    * that the event was delayed or lost. This method then sends a CLOSED event without a session id. A client that has
-   * received its session ignores that event. Any other client starts over. Resending OK would hide that the client may
-   * also have missed service messages.
+   * received its session ignores that event. Any other client reconnects. OK is not resent, because the client may also
+   * have missed service messages.
    *
    * @returns false if the request is not a retry.
    */
@@ -193,7 +193,7 @@ export class OpenClients {
     }
   }
 
-  /** Closes the sessions of an ingress image that has ended, because their further messages would follow a gap. */
+  /** Closes the sessions of an ingress image that has ended, because some of their messages may be lost. */
   onIngressLost(imageId: number): void {
     for (const [clusterSessionId, client] of this.#clients) {
       if (client.imageId === imageId) {
@@ -213,7 +213,7 @@ export class OpenClients {
     }
   }
 
-  /** Must be called once each ingress image is drained or throttled. @returns whether any still has a backlog. */
+  /** Call it once every ingress image is drained or throttled. @returns whether any image still has a backlog. */
   onIngressRead(): boolean {
     for (const [image, backlog] of this.#backlogs) {
       if (!backlog.isHeld) {
@@ -280,8 +280,8 @@ export class OpenClients {
   }
 
   /**
-   * Sends the pending session events. A client ignores all messages that arrive before its event, so call this before
-   * the services see a new commit position.
+   * Sends the pending session events. A client ignores all messages that arrive before its session event, so call this
+   * before the services see a new commit position.
    */
   sendPendingEvents(): void {
     if (this.#pendingEvents.size === 0) {
@@ -338,8 +338,8 @@ export class OpenClients {
 
   /**
    * Keeps the sessions of throttled images from timing out, because their keep-alives wait behind the throttled
-   * message. That includes sessions from which this leader has read nothing yet, if they may be using such an image.
-   * But if the sender of an image has died, its sessions are closed, because no client waits for the responses.
+   * message. This also covers sessions that are not bound to an image yet, if they may be using a throttled one. But if
+   * the sender of an image has died, its sessions are closed, because no client waits for the responses.
    */
   #exemptThrottled(nowMs: number): void {
     if (this.#throttledImages.size === 0) {
@@ -423,7 +423,7 @@ export class OpenClients {
     }
     if (pendingEvent === 'OPENED') {
       if (session.openedLogPosition > view.commitPosition) {
-        return false; // the opening is not committed yet, so the next leader may not know the session
+        return false; // the session's log entry is not committed yet, so the next leader may not know it
       }
       const { correlationId } = session;
       const { maxMessageLength } = this.#dependencies.publisher.publication ?? {};
@@ -468,8 +468,8 @@ export class OpenClients {
     this.#clients.delete(clusterSessionId);
     this.#pendingLinks.delete(clusterSessionId);
     client?.counter.close();
-    // A cluster that was restored from a copy sends no close notice for a copied session. The client may still have
-    // that session with the original cluster.
+    // A cluster that was restored to new addresses sends no close notice for a restored session. The client may still
+    // have that session with the original cluster.
     const { copiedPosition = Number.NEGATIVE_INFINITY } = this.#dependencies.memberFiles.record.origin ?? {};
     const isCopiedSession = client?.imageId === undefined && session.openedLogPosition <= copiedPosition;
     if (client !== undefined && closeReason !== 'CLIENT_ACTION' && !isCopiedSession) {
@@ -507,11 +507,11 @@ interface SessionCounterInfo {
   readonly clusterSessionId: number;
   /** Name and version of the client; empty if an earlier leader opened the session. */
   readonly clientInfo: string;
-  /** Session id of the client's ingress. */
+  /** The Aeron session id of the client's ingress publication. */
   readonly ingressSessionId: number | undefined;
 }
 
-/** The counter that shows an open session of a client, as long as this member leads. */
+/** The counter that represents one open client session. It exists only while this member is the leader. */
 class SessionCounter {
   readonly #aeron: Aeron;
   readonly #add: () => number;

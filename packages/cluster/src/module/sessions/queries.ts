@@ -15,7 +15,7 @@ import type { MemberLinks } from '../peers/member-links.ts';
 const QUERY_HEADER_LENGTH = SessionQueryFlyweight.computeLength(0);
 const NO_PAYLOAD = new Uint8Array(0);
 
-/** Why a query is sent. `validation` asks whether the payload may enter the log; `early` does so without waiting. */
+/** `validation` asks whether the payload may enter the log. `early` is a validation that skips the read barrier. */
 type QueryPurpose = 'query' | 'validation' | 'early';
 
 interface ClientQuery {
@@ -32,7 +32,7 @@ interface QueryBytes {
   readonly length: number;
 }
 
-/** A standby's request for the read position waits at the barrier like a query. */
+/** An item that waits at the read barrier: a client's query, or a standby's request for the read position. */
 type WaitingQuery = Read & (ClientQuery | { readonly request: ReadPositionRequest });
 
 interface QueryLinks {
@@ -60,15 +60,14 @@ export class Queries {
     this.#dependencies = dependencies;
     this.#links = links;
     this.rules = new ReadRules(settings, dependencies.view, (memberId, message) => {
-      // Send no read heartbeat in a cluster with Java members, which don't know it. Validations can still be queued
-      // then.
+      // Java members don't understand read heartbeats, so send none if there are any. Validations are still queued.
       if (message.type !== 'ReadHeartbeat' || !links.hasJavaPeer()) {
         links.links.send(memberId, message);
       }
     });
   }
 
-  /** Whether all members take part in the read barrier. */
+  /** Whether queries can bypass the log. They can't with Java members, which don't support the read barrier. */
   get isPossible(): boolean {
     return !this.#links.hasJavaPeer();
   }
@@ -101,7 +100,7 @@ export class Queries {
     const payload = cloneMessage(buffer.bytes, offset, length);
     const query = { clusterSessionId, queryId, purpose, isDiskFull, logPosition, payload };
     this.count += purpose === 'query' ? 1 : 0;
-    // An early validation needs no quorum. It waits behind other queries only to keep the ids in order.
+    // An `early` validation needs no quorum. It waits behind other queries only to keep the query ids in order.
     if (!(purpose === 'early' && this.rules.isIdle && this.#release(query))) {
       this.rules.add(query);
     }
@@ -144,7 +143,7 @@ export class Queries {
   /**
    * Removes a query from the read barrier once a Java member appears, because a Java member acknowledges no read
    * heartbeats. Queries go through the log instead. Validations proceed without a quorum, which is safe because a
-   * client does not treat such a rejection as final if it also sent the request to another leader.
+   * client does not treat a failed validation as final if it also sent the request to another leader.
    */
   #divert(query: WaitingQuery, listener: DiversionListener): boolean {
     const { clusterClock, publisher, state, view } = this.#dependencies;
@@ -159,7 +158,7 @@ export class Queries {
       return logPosition <= view.commitPosition && this.#release(query);
     }
     const ids = { leadershipTermId: view.leadershipTermId, clusterSessionId, timestamp: clusterClock.time() };
-    // A large command that poses as a query is dropped, because it must not enter the log without validation.
+    // Drop a large command that was sent as a query, because it must not enter the log without validation.
     const isConsumed =
       (this.#links.serviceLink.capabilities.hasTypedCalls && needsSchemaValidation(payload, 0, payload.length)) ||
       !state.sessions.isOpen(clusterSessionId) ||

@@ -32,7 +32,7 @@ export interface ReaderLinks {
 export class Readers {
   /** Whether this member is a standby whose services serve readers. */
   isServing = false;
-  /** Whether a reader is connecting, waits for a session event, or has yet to be closed after a promotion. */
+  /** Whether a reader is connecting or awaits a session event, or must be closed as this standby was promoted. */
   isBusy = false;
   readonly connecting: ConnectingClients;
   readonly open: OpenClients;
@@ -42,7 +42,7 @@ export class Readers {
   readonly #rejectedImages = new WeakSet<Image>();
   /** When each recent request for a read position was sent, by its round number. */
   readonly #sentAtMs = new Map<number, number>();
-  /** The last request's round number. It starts at random, so that late responses to an earlier process don't match. */
+  /** The last request's round number. Its start is random, so late responses to an earlier process don't match. */
   #round = 0;
   #requestAtNs = Number.NEGATIVE_INFINITY;
   /**
@@ -61,7 +61,7 @@ export class Readers {
     this.connecting = new ConnectingClients(host, (client) => this.open.add(client));
   }
 
-  /** Starts serving readers if this member is a standby. Call after each election; each role change causes one. */
+  /** Starts serving readers if this member is a standby. Call it after each election, as roles change only then. */
   onElectionCompleted(): void {
     if (!this.isServing && this.#mayServe) {
       const { host } = this.#dependencies.platform;
@@ -89,8 +89,8 @@ export class Readers {
   }
 
   /**
-   * Tells the services which log position was current at which time. Dropping this message on back pressure is safe,
-   * because the services then only overestimate their staleness.
+   * Tells the services the leader's read position, and the time at which it was requested. Dropping this message on
+   * back pressure is safe, because the services then only overestimate their staleness.
    */
   onReadPosition({ round, logPosition }: ReadPosition): void {
     const timeMs = this.#sentAtMs.get(round);
@@ -213,7 +213,7 @@ export class Readers {
           return mayOpen();
         },
       },
-      // The entries go straight to the services. They get position 0, so that they count as committed immediately.
+      // Session events bypass the log and go to the services. Position 0 makes them count as committed at once.
       publisher: {
         publication: undefined,
         appendSessionOpen: (fields) => (serviceLink.sendForReader('SessionOpenEvent', fields) ? 0 : undefined),

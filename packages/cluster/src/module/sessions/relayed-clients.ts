@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The leader's side of the sessions that gateways relay. Each is an ordinary session of the log, with its own principal
- * and its own admission account, but it shares the two streams of its gateway. See
+ * The leader's side of the sessions that gateways relay. Each is an ordinary cluster session with its own principal and
+ * admission account, but uses its gateway's ingress and egress streams. See
  * docs/internals/typed-services.md#the-gateway.
  *
  * A message that admission throttles can't stay in the gateway's stream, because it would block all other callers. So
@@ -26,14 +26,14 @@ import type { OpenClients, SessionWatcher } from './open-clients.ts';
 /** The number of relayed sessions is limited, because every snapshot contains them all. */
 const MAX_SESSION_COUNT = 50_000;
 const MAX_CALLER_SESSION_COUNT = 20_000;
-/** The heap memory that a waiting message takes in addition to its bytes. */
+/** The heap memory that a queued message uses in addition to its payload. */
 const WAITING_OVERHEAD_LENGTH = 1024;
-/** The high and low water marks of a caller's queued bytes, at which the gateway throttles and resumes the caller. */
+/** The gateway throttles a caller whose queued bytes exceed the high water mark, and resumes it at the low one. */
 const HIGH_WATER_BYTES = 1024 ** 2;
 const LOW_WATER_BYTES = 512 * 1024;
 /** A session is closed if its caller's queued bytes exceed this, because the gateway failed to throttle it in time. */
 const MAX_CALLER_LENGTH = 32 * 1024 ** 2;
-/** The limit for all waiting messages together. Beyond it, messages stay in the streams of their gateways. */
+/** The limit on the total size of all queued messages. Beyond it, messages stay in their gateway's stream. */
 const MAX_WAITING_LENGTH = 128 * 1024 ** 2;
 
 interface Gateway {
@@ -45,17 +45,17 @@ interface Gateway {
   readonly unsent: RelayEventFields[];
 }
 
-/** The memory taken by the waiting messages of one caller at one gateway. */
+/** The memory used by one caller's queued messages at one gateway, and whether the caller is throttled. */
 interface CallerQueue {
   length: number;
   isHeld: boolean;
 }
 
-/** The queue of one session's messages between its gateway's stream and admission. */
+/** The messages of one session that were read from its gateway's stream, and wait for admission. */
 export interface RelayQueue {
   readonly gateway: Gateway;
   readonly caller: string;
-  /** The identity to which admission charges these messages. */
+  /** The identity whose admission account these messages count against. */
   readonly identity: Identity;
   readonly waiting: { readonly incoming: IngressMessage; readonly isQuery: boolean }[];
 }
@@ -63,7 +63,6 @@ export interface RelayQueue {
 export class RelayedClients implements SessionWatcher {
   /** The queues by session id: one per session that a gateway requested in this term, and one per gateway. */
   readonly relayQueues = new Map<number, RelayQueue>();
-  /** The non-empty queues. */
   readonly busyQueues = new Set<RelayQueue>();
   readonly #dependencies: SessionDependencies;
   readonly #openClients: OpenClients;
@@ -145,7 +144,7 @@ export class RelayedClients implements SessionWatcher {
     return admittedCount;
   }
 
-  /** Sends the events that could not be sent because of back pressure. */
+  /** Retries the events for gateways that could not be sent earlier because of back pressure. */
   sendUnsent(): void {
     for (const gateway of this.#gateways.values()) {
       this.#flush(gateway);
@@ -154,7 +153,7 @@ export class RelayedClients implements SessionWatcher {
 
   /**
    * Whether this is a relayed session that its gateway requested in this term. Such a session does not time out. Any
-   * other relayed session does time out, because the gateway may have closed it with a request that was lost.
+   * other relayed session does, because the gateway's request to close it may have been lost.
    */
   isKeptAlive(clusterSessionId: number): boolean {
     return this.relayQueues.has(clusterSessionId) && !this.#gateways.has(clusterSessionId);
@@ -213,7 +212,7 @@ export class RelayedClients implements SessionWatcher {
   }
 
   /**
-   * Whether the session belongs to a member. Undefined if that depends on a principal that a snapshot did not store.
+   * Whether the session belongs to a cluster member. Undefined if the principal is unknown, as after a snapshot load.
    */
   #isMember(clusterSessionId: number, identity: Identity): boolean | undefined {
     const role = keyRoleOf(identity);
@@ -314,7 +313,9 @@ export class RelayedClients implements SessionWatcher {
     }
   }
 
-  /** Adds to the caller's queued bytes, and tells the gateway to throttle or resume it. @returns the new total. */
+  /**
+   * Updates the caller's queued bytes, and tells the gateway to throttle or resume the caller. @returns the new total.
+   */
   #addBytes({ gateway, caller }: RelayQueue, changeLength: number): number {
     const queue = gateway.callers.get(caller) ?? { length: 0, isHeld: false };
     queue.length += changeLength;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps the reply endpoint of a member open, in every role and during elections. Each client opens a path to that
- * endpoint, and the media driver sends the client's egress along the path. See ADR 276.
+ * Keeps the reply endpoint of a member open, in every role and during elections. Each client sends datagrams to that
+ * endpoint to open a path through NAT and firewalls. The media driver sends the client's egress back along that path.
+ * See ADR 276.
  */
 import type { Publication } from '@aeron/client';
 import { addPublication, type PendingResource } from '@aeron/client/internal';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The publication by which the leader responds to a client. It is added without waiting, because a client may give a
- * host name that does not resolve.
+ * The publication by which the leader responds to a client. It is added asynchronously, because the client's host name
+ * may not resolve.
  *
  * The services share this publication, and so do all sessions with the same channel. A client therefore has a single
  * image, on which it gets events and messages in order, and detects any loss.
@@ -28,7 +28,8 @@ const JOIN_DELAY_NS = 250_000_000;
 /**
  * Who supplied the response channel:
  *
- * - `client`: a client with a session. `inherited`: a client of an earlier leader, connected at the first poll.
+ * - `client`: a client with a session. `inherited`: a client whose session an earlier leader opened. Its publication is
+ *   added at the first poll.
  * - `member`: a member on the consensus channel.
  * - an object: a connecting client, or a backup with a replica key. With `isDeferred`, the stream is connected at the
  *   first poll.
@@ -41,13 +42,13 @@ type ChannelRequester =
 
 /**
  * The channel parameters that a client may choose if the driver has security keys. With `control`, `interface` or
- * `tags`, a client could take a UDP port or a socket of the member.
+ * `tags`, a client could occupy one of the member's UDP ports or sockets.
  */
 const CLIENT_PARAMETERS = ['endpoint', 'mtu', 'term-length', 'session-id', 'alias', 'path-id'];
-/** No requester may set `RESERVED_PARAMETERS`, and no remote client `MEMORY_PARAMETERS`, which can pin memory. */
+/** No requester may set `RESERVED_PARAMETERS`. Remote clients may not set `MEMORY_PARAMETERS`, which can pin memory. */
 const RESERVED_PARAMETERS = ['security', OWNER_PARAMETER, GATEWAY_PARAMETER, 'accepts-paths'];
 const MEMORY_PARAMETERS = ['sparse', 'linger', 'so-sndbuf', 'so-rcvbuf'];
-/** No remote client may set these, because the random term id proves that status messages come from its address. */
+/** Remote clients may not set these. The term id must be random, so that other hosts can't forge status messages. */
 const POSITION_PARAMETERS = ['init-term-id', 'term-id', 'term-offset'];
 
 const writer = new MessageWriter();
@@ -87,7 +88,8 @@ export class ResponseStream {
       const owner = hasSession ? ownerOf(channel) : isRestricted || isRemote ? identity : undefined;
       this.channel = owner === undefined ? this.channel : withOwner(this.channel, owner);
       this.channel = isRestricted && identity?.startsWith('address:') ? markKeyless(this.channel) : this.channel;
-      // A backup's channel keeps the members' security level, which a backup's key satisfies.
+      // A backup's channel keeps the security level that applies between members, because a backup's key meets that
+      // level.
       const isForBackup = requester === 'member' || (typeof requester === 'object' && requester.isBackup === true);
       const secured = isForBackup ? this.channel : withSecurity(aeron, this.channel, 'clients');
       const add = () => addConcurrentPublication(aeron, secured, streamId);
@@ -178,7 +180,7 @@ export class ResponseStream {
   }
 }
 
-/** The channel without the parameters that the requester must not choose. */
+/** Returns the channel without the parameters that the requester is not allowed to set. */
 function requestedChannel(channel: string, isRestricted: boolean, isRemote: boolean): string {
   const uri = ChannelUri.parse(channel);
   const removed: string[] = [];
@@ -206,8 +208,8 @@ function checkRemoteReplies({ ingressStreamId }: ConsensusModuleConfig, channel:
       withFields`a client that connected over UDP requested responses over IPC: ${details}. ${advice}`,
     );
   }
-  // A reply has the same header as a request. On the ingress stream it could loop back as a request with the key of
-  // this member, even after the client's key is revoked.
+  // A reply has the same header as a request. On the ingress stream, it could loop back as a request that is
+  // authenticated with this member's key, even after the client's key is revoked.
   if (streamId === ingressStreamId) {
     throw new AeronError(
       'SECURITY',

@@ -12,16 +12,13 @@ import type { ConnectingClients } from './connecting-clients.ts';
 import type { OpenClients } from './open-clients.ts';
 import type { Readers } from './readers.ts';
 
-/**
- * The timeout is longer than a connect attempt of a Java client, which opens streams to all members but uses one at a
- * time.
- */
+/** This must exceed a Java client's connect attempt, which opens streams to all members but uses one at a time. */
 const TIMEOUT_NS = 10e9;
 const REVIEW_INTERVAL_NS = 1e9;
 const UNUSED_STREAM_REASON = `the stream has no cluster session, so the client must reconnect: timeoutMs=${TIMEOUT_NS / NS_PER_MS}`;
 
 interface StreamUsage {
-  /** Set to Infinity after the image is rejected. */
+  /** The time at which the image is rejected as unused. Infinity once it has been rejected. */
   deadlineNs: number;
   position: number;
 }
@@ -55,7 +52,8 @@ export class UnusedStreams {
     const readers = this.#readers;
     const sessionSets = [this.#openClients, this.#connectingClients, readers.open, readers.connecting];
     const usedIds = new Set(sessionSets.flatMap(({ imageIds }) => imageIds));
-    // A follower has no sessions, but clients send it keep-alives, or all messages on a multi-destination channel.
+    // A follower has no sessions, so any message counts as use. Clients send keep-alives to followers, and on a
+    // multi-destination channel they send all their messages to them.
     const countsMessages = this.#dependencies.view.role !== 'LEADER' && !readers.isServing;
     const unbound = this.#openClients.unboundSessions;
     for (const image of ingress.images) {

@@ -22,8 +22,7 @@ interface EntryActionLog extends ActionLog {
 }
 
 /**
- * The records form a linked list. It branches only where a new term replaced applied entries, which `permitsLoss`
- * allows.
+ * The records form a linked list. It branches only if `permitsLoss` let a new leadership term replace applied entries.
  */
 interface EntryRecord extends EntryActionLog {
   /** Number of entries up to and including this one. */
@@ -49,9 +48,9 @@ export class AppliedEntries {
     next: [],
   };
   readonly #termEntries = new Set<string>();
-  /** The first snapshot of each version, by log position. Versions may use different formats. */
+  /** The first snapshot that each application version took, by log position. Snapshot formats may differ by version. */
   readonly #snapshots = new Map<number, { readonly after: EntryRecord; readonly actionLogs: ActionLog[] }>();
-  /** The last entry that each member's state covers, by member id. */
+  /** The last entry that each member has applied or restored from a snapshot, by member id. */
   readonly #applied = new Map<number, EntryRecord>();
 
   constructor(serviceId: number, checksDeterminism: boolean, fail: (error: Error) => void) {
@@ -68,7 +67,7 @@ export class AppliedEntries {
     return this.#applied.get(memberId)?.count ?? 0;
   }
 
-  /** Creates the observer for one run of the service on a member. */
+  /** Creates the observer that records a service's actions on one member, until the service restarts. */
   observer(memberId: number, appVersion: number): ServiceObserver {
     let author = `member ${memberId}`;
     let logPosition = 0;

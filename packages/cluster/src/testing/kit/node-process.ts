@@ -48,7 +48,7 @@ const CPU_PERIOD_MS = 100;
 
 export type PartName = 'driver' | 'archive' | 'module' | 'service';
 
-/** The user's code for one start of module and services. */
+/** The user's code for one start of the consensus module and the services. */
 export interface MemberCode {
   readonly services: readonly { readonly service: ClusteredService; readonly observer: ServiceObserver | undefined }[];
   readonly module: ConsensusModuleDependencies | undefined;
@@ -61,25 +61,25 @@ export interface NodeProcessPlan {
   readonly hostName: string;
   readonly properties: Readonly<Record<string, string>>;
   readonly createCode: () => MemberCode;
-  /** The share of the time in which the process may run. */
+  /** Returns the process's CPU limit, as a fraction of each `CPU_PERIOD_MS`. */
   readonly cpuShare: () => number;
   readonly onError: (error: Error) => void;
-  /** Called when the process exits on its own. */
+  /** Called when the process exits without having been stopped or killed by the test. */
   readonly onEnd: (failure: Error | undefined) => void;
 }
 
 export class NodeProcess {
   readonly paused = new Set<PartName>();
-  /** A client for scripts. Undefined until the driver runs. */
+  /** An Aeron client for test scripts. Undefined until the media driver runs. */
   aeron: Aeron | undefined;
-  /** Reads the counters from the CnC file like a probe, because `aeron` can time out while the node runs. */
+  /** Reads the counters directly from the CnC file, because the `aeron` client can time out while the node runs. */
   countersReader: CountersReader | undefined;
   readonly #timeline: Timeline;
   readonly #plan: NodeProcessPlan;
   readonly #platform: SimulatedPlatform;
   readonly #parts: Component[] = [];
   readonly #counters = new Map<ClusterCounterName, { counter: AtomicCounter; isCurrent: () => boolean }>();
-  /** The number of busy duty cycles per component. Driver cycles count only if clients can observe their work. */
+  /** Per component, the number of duty cycles that did work. A driver cycle counts only if it sent or received data. */
   readonly #busyCounts = { driver: 0, archive: 0, module: 0, service: 0 };
   #notificationCount = 0;
   #traffic: DriverTraffic | undefined;
@@ -226,7 +226,7 @@ export class NodeProcess {
     return name === 'service' ? clientActivity : () => clientActivity() + busy.driver - files.pendingSyncCount;
   }
 
-  /** @returns a function that cancels the job. */
+  /** Adds the component to the agents that the timeline polls. @returns a function that removes it again. */
   #schedule(
     name: PartName,
     invoker: Pick<AgentInvoker, 'invoke' | 'isClosed'> | undefined,
@@ -259,8 +259,8 @@ export class NodeProcess {
   }
 
   /**
-   * Whether the process used up its CPU quota. A quota period starts only when the process runs, because a step may
-   * exceed the quota.
+   * Whether the process has used up its CPU quota. A new period starts only when the process is polled, because one
+   * simulation step may be longer than the quota.
    */
   #isThrottled(): boolean {
     const { nowMs } = this.#timeline;
@@ -271,8 +271,8 @@ export class NodeProcess {
   }
 
   /**
-   * Simulates a blocking sync, which stalls the main thread's driver, archive, module and timers. The caller's clock
-   * advances immediately, and its messages are sent after the sync.
+   * Simulates a blocking disk sync, which stalls the main thread: driver, archive, consensus module and timers. The
+   * caller's clock advances immediately, and its messages are sent after the sync.
    */
   #block(): void {
     const { process } = this.#platform;
@@ -280,7 +280,7 @@ export class NodeProcess {
     const { world } = this.#timeline;
     const isStalled = (): boolean => faults.syncMs === Number.POSITIVE_INFINITY;
     if (!isStalled()) {
-      // The first millisecond is part of the duty cycle.
+      // Subtracts 1 ms, which the duty cycle itself already takes.
       process.blockedUntilNs = Math.max(process.blockedUntilNs, world.nowNs) + (faults.syncMs - 1) * NS_PER_MS;
     }
     const isOver = (): boolean => !this.isAlive || (!isStalled() && world.nowNs >= process.blockedUntilNs);
@@ -339,7 +339,7 @@ class DriverTraffic {
   }
 }
 
-/** Invokes the kit's client. After a long pause it skips a step, so that the driver can send a heartbeat first. */
+/** Polls the node's Aeron client. Skips one poll after a long pause, so that the driver can send a heartbeat first. */
 function clientInvoker(aeron: Aeron, { clock }: SimulatedPlatform): Pick<AgentInvoker, 'invoke' | 'isClosed'> {
   const longPauseNs = (aeron.settings.driverTimeoutMs / 2) * NS_PER_MS;
   let lastNs = clock.nanoTime();

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A simulated agent that backs off while idle, because idle cycles would dominate the cost of a run. */
 
-/** The maximum park period of a dormant driver or archive. */
+/** The maximum time for which an idle driver or archive sleeps. */
 const MAX_SLEEP_MS = 20;
 const SLEEP_FACTOR = 4;
 
 export interface PolledAgentDependencies {
   /** One duty cycle. @returns the work count. */
   readonly work: () => number;
-  /** Returns a counter whose change wakes the agent. Other work waits until the sleep ends. */
+  /** Returns a count. The agent wakes up when the count changes, and otherwise only when its sleep ends. */
   readonly activityCount: () => number;
 }
 

@@ -7,7 +7,7 @@ import type { SeededRandom } from '@aeron/core/internal-testing';
 import type { ClusterClient } from '../../client/cluster-client.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 
-/** The part of a `SimulatedCluster` that faults and load use. */
+/** The subset of `SimulatedCluster` that fault injection and load generation use. */
 interface FaultedCluster {
   readonly nodes: readonly SimulatedNode[];
   readonly leader: SimulatedNode | undefined;
@@ -39,9 +39,12 @@ export type FaultName =
   | 'pause'
   | 'slow-service';
 
-/** Load and faults of a random run. */
+/** Options for the client load and the faults of a simulation with random faults. */
 export interface FaultOptions {
-  /** Returns the next message of a client. Without it clients connect, but send nothing. `index` counts the calls. */
+  /**
+   * Returns the next message for a client to send. `index` counts the calls of this function. If the option is omitted,
+   * clients connect but send nothing.
+   */
   readonly message?: (random: SeededRandom, index: number) => MessageBytes;
   /** Number of clients; default 2. */
   readonly clients?: number;
@@ -85,8 +88,8 @@ const MAX_SEND_PAUSE_MS = 100;
 const LAST_LOAD_MS = 500;
 
 /**
- * @param concurrently runs during the faults, once the clients are connected. The last checks wait for `concurrently`
- * to finish.
+ * @param concurrently a task that runs during the faults, once the clients are connected. The final checks wait for
+ *   this task to finish.
  */
 export async function runFaults(
   cluster: FaultedCluster,

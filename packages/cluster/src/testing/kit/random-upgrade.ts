@@ -9,13 +9,14 @@ import type { Release } from './simulation-options.ts';
 const ROLLOUT_PAUSE_MS = 500;
 
 /**
- * Deploys the release as the guide describes: member by member if only the patch version differs, or after a shutdown.
+ * Deploys the release as the guide describes: a rolling upgrade if only the patch version differs, and otherwise after
+ * a shutdown of the cluster.
  */
 export async function runUpgrade(cluster: SimulatedCluster, release: Release, options: FaultOptions): Promise<void> {
   const { nodes, random } = cluster;
   const durationMs = toMilliseconds('durationMs', options.durationMs ?? DEFAULT_DURATION_MS);
   const halfOptions = { ...options, durationMs: Math.ceil(durationMs / 2) };
-  // The first half leaves a snapshot of the earlier release, for the new one to load.
+  // The first half of the run creates a snapshot with the earlier release, which the new release must load.
   await cluster.runFaults(halfOptions);
   if (nodes.some(({ appVersion }) => appVersion >> 8 !== cluster.appVersionOf(release) >> 8)) {
     await cluster.shutdown();

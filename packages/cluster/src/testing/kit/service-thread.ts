@@ -7,15 +7,18 @@ import { type Clock, checkArgument, Expect, NS_PER_MS } from '@aeron/core/intern
 let currentThread: ServiceThread | undefined;
 
 /**
- * Makes the calling callback or handler take this much virtual time, during which the service does nothing else. Use it
- * to test how a service behaves under overload. Outside of a simulated service it has no effect.
+ * Simulates `durationMs` of work in the calling callback or handler. The service does nothing else during that virtual
+ * time. Use it to test how a service behaves under overload. Outside of a simulated service it has no effect.
  */
 export function simulateWork(durationMs: number): void {
   checkArgument('durationMs', durationMs, Expect.number(0, Number.MAX_SAFE_INTEGER));
   currentThread?.spend(durationMs * NS_PER_MS);
 }
 
-/** A service's simulated thread. Work advances its clock, and it then waits for the world's clock to catch up. */
+/**
+ * A service's simulated thread. Work advances the thread's clock. The thread then waits until the simulation's clock
+ * catches up.
+ */
 export class ServiceThread {
   readonly clock: Clock;
   readonly #worldClock: Clock;

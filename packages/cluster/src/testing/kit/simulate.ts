@@ -18,15 +18,15 @@ const MAX_TRACE_LINES = 12;
 export interface SimulationReport {
   /** The seed of the run. */
   readonly seed: number;
-  /** Virtual duration. */
+  /** The duration of the simulation, in virtual time. */
   readonly virtualMs: number;
-  /** Number of log entries that the first service has handled. */
+  /** Number of log entries that the service with id 0 has applied. */
   readonly entryCount: number;
   /** Faults, elections and errors, each with its virtual time in seconds. */
   readonly trace: readonly string[];
 }
 
-/** A simulation found a fault. `cause` is the original error. */
+/** The error that a failed simulation throws. `cause` is the original error. */
 export class SimulationFailure extends Error {
   override readonly name = 'SimulationFailure';
   /** The report of the simulation up to the failure. */
@@ -52,10 +52,11 @@ export class SimulationFailure extends Error {
  */
 export function simulate(options: SimulationOptions & FaultOptions): Promise<SimulationReport>;
 /**
- * Runs a script in place of the random faults. The script starts when all members have joined the first leader.
+ * Runs your test script instead of injecting random faults. The script starts when all members have joined the first
+ * leader.
  *
  * @param script the test to run. It must wait only for the cluster and its clients, because real timers or I/O make the
- * run non-reproducible.
+ *   run non-reproducible.
  * @throws SimulationFailure, which also wraps any error that the script throws.
  */
 export function simulate<Service extends ClusteredService>(
@@ -120,7 +121,7 @@ function validate(options: SimulationOptions & FaultOptions): void {
   checkOptions('options', options, OPTIONS);
   checkArgument('stepMs', toMilliseconds('stepMs', options.stepMs ?? 1), Expect.integer(1));
   if ([options.service].flat().length === 0 && options.module === undefined) {
-    throw new ConfigurationError('a simulation needs a service, or a module with an extension');
+    throw new ConfigurationError('a simulation needs a service, or a module option that returns an extension');
   }
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The interface of a simulation for its script: nodes, network, clients and time. */
+/** The API with which a test script controls a simulation: nodes, network, clients and time. */
 
 import { formatVersion } from '@aeron/codecs/internal';
 import {
@@ -46,13 +46,15 @@ import { reportText, type Timeline } from './timeline.ts';
 /** The options of `simulate`. */
 export interface SimulationOptions<Service extends ClusteredService = ClusteredService> extends Release<Service> {
   /**
-   * An earlier release, with which the members start. Without a script, they get `service` during the faults: one by
-   * one if at most the patch version differs, or else after a shutdown. A script calls `deploy` for that.
+   * An earlier release, with which the members start. Without a script, the members are upgraded to `service` during
+   * the faults. The upgrade is rolling if the major and minor versions match, and otherwise follows a cluster shutdown.
+   * A script must call `deploy` to upgrade a member.
    */
   readonly upgradeFrom?: Release<Service> | undefined;
   /**
    * Creates the user's code that runs inside a consensus module. It is called for each start of each node. If it
-   * returns an extension, `service` must be an empty list. Its `appVersionValidator` also applies to the services.
+   * returns an extension, `service` must be an empty list. The returned `appVersionValidator` also applies to the
+   * services.
    */
   readonly module?: ModuleFactory | undefined;
   /** Number of members, from 1 to 9; default 3. */
@@ -60,11 +62,11 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   /** The seed for all randomness; default 1. */
   readonly seed?: number;
   /**
-   * Settings for drivers, archives, consensus modules and services, by their property names. Undefined represents the
-   * default of a real node.
+   * Settings for drivers, archives, consensus modules and services, by their property names. Set a property to
+   * undefined to use the default of a real node.
    */
   readonly properties?: Readonly<Record<string, string | undefined>>;
-  /** Whether a node may exit with an error; default false, and then such an error fails the simulation. */
+  /** Whether a node may exit with an error without failing the simulation; default false. */
   readonly allowsNodeFailures?: boolean;
   /**
    * Whether a callback of a service may throw without failing the simulation. A real cluster continues after such an
@@ -79,8 +81,8 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   /** Virtual time after which the simulation fails; default 10 minutes. */
   readonly timeLimitMs?: Duration;
   /**
-   * Virtual time of one duty cycle; default 1 ms. A longer one models slow machines, and makes a run under load
-   * cheaper.
+   * Virtual time of one duty cycle; default 1 ms. A longer step models slow machines, and makes a simulation under load
+   * finish sooner.
    */
   readonly stepMs?: Duration;
   /** Called before the nodes start, for example to put key files on their hosts. */
@@ -91,7 +93,7 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   readonly memory?: MemoryPool;
   /** @internal Runs the agents in a fixed order, for tests that count steps. */
   readonly hasFixedOrder?: boolean;
-  /** @internal Whether to record and compare service actions; default true. Off when counting instructions. */
+  /** @internal Whether to record and compare service actions; default true. Turn it off to count CPU instructions. */
   readonly observesServices?: boolean;
 }
 
@@ -111,7 +113,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   readonly #timeline: Timeline;
   readonly #setup: NodeSetup;
   readonly #nodes: SimulatedNode<Service>[];
-  /** The most recently deployed release, which added nodes also run. */
+  /** The most recently deployed release. Nodes from `addNode` start with this release. */
   #release: Release<Service>;
   #clientDriver: Promise<unknown> | undefined;
 
@@ -167,7 +169,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
 
   /**
    * Adds a machine whose member joins the cluster when it is started. The member sends its join request to all other
-   * nodes. They accept that request if they have `aeron.cluster.authorisation.service.supplier=ALLOW_ALL`.
+   * nodes. They accept that request if they are configured with
+   * `aeron.cluster.authorisation.service.supplier=ALLOW_ALL`.
    */
   addNode(options: { readonly standby?: boolean } = {}): SimulatedNode<Service> {
     checkOptions('options', options, { standby: Expect.boolean });
@@ -190,21 +193,21 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Virtual time since the start, in ms. It is not the `nowMs` of handlers, which is the leader's time since the Unix
-   * epoch.
+   * Virtual time since the simulation started, in ms. It differs from the `nowMs` that handlers see, which is the
+   * leader's time since the Unix epoch.
    */
   get nowMs(): number {
     return this.#timeline.nowMs;
   }
 
-  /** Number of log entries that the first service has handled. */
+  /** Number of log entries that the service with id 0 has applied. */
   get entryCount(): number {
     return this.#setup.services[0]?.appliedEntries.entryCount ?? 0;
   }
 
   /**
-   * The leader of the latest term; undefined if there is none. A leader that is partitioned from the others still leads
-   * until it detects that.
+   * The leader of the latest leadership term, or undefined if there is none. A leader that is partitioned from the
+   * other members counts as a leader until it detects the partition.
    */
   get leader(): SimulatedNode<Service> | undefined {
     return this.nodes
@@ -219,8 +222,9 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Advances virtual time by at least this much, for example while a fault lasts. To wait for an outcome, use `until`.
-   * The promise never rejects, because a fault that the simulation finds in the meantime aborts the whole run.
+   * Advances virtual time by at least `durationMs`, for example to let a fault last. To wait for an outcome, use
+   * `until`. A failure that the simulation finds in the meantime aborts the whole run, and does not reject this
+   * promise.
    */
   advance(durationMs: Duration): Promise<void> {
     return rejectOnThrow(() => {
@@ -231,7 +235,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Advances virtual time by this much, and calls `check` after each step. Use it to show that something does not
+   * Advances virtual time by `durationMs`, and calls `check` after each step. Use it to show that something does not
    * happen for a while.
    *
    * @throws any error from `check`.
@@ -275,7 +279,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Waits until all running members are in one term, and have applied everything that any member has applied so far.
+   * Waits until all running members are in the same leadership term, and have applied everything that any member has
+   * applied so far.
    *
    * @throws AeronError TIMEOUT after a minute of virtual time.
    */
@@ -297,7 +302,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Connects a real client. All clients share one more machine, and need not be closed.
+   * Connects a real client. All clients run on one separate simulated machine. You do not need to close them.
    *
    * @throws the errors of `ClusterClient.connect`.
    */
@@ -354,7 +359,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
         'a service has no onTakeSnapshot; if it has no state, add an onTakeSnapshot that returns []',
       );
     }
-    await this.#wait('a leader that takes a snapshot', () => this.requestSnapshot());
+    await this.#wait('a leader to accept the snapshot request', () => this.requestSnapshot());
     const before = this.nodes.map(countOf);
     await this.#wait('the snapshot', () =>
       this.nodes.every((node) => !node.isRunning || countOf(node) !== before[node.id]),
@@ -362,7 +367,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Kills a member if it runs, and starts it with this release.
+   * Kills the member if it is running, and then starts it with the given release.
    *
    * @throws AeronError INVALID_ARGUMENT, for example if the release has a different number of services.
    */
@@ -385,7 +390,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
    */
   async shutdown(): Promise<void> {
     await this.settle();
-    await this.#wait('a leader that shuts down', () => this.#request('SHUTDOWN'));
+    await this.#wait('a leader to accept the shutdown request', () => this.#request('SHUTDOWN'));
     this.note('a shutdown is requested');
     await this.#wait('all members to stop', () => this.nodes.every(({ isRunning }) => !isRunning));
   }
@@ -420,10 +425,13 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.world.network.setDefaultLink({ lossRate: rate, duplicateRate: rate, reorderRate: rate });
   }
 
-  /** Drops the live log and the catch-up replays that this member sends, until `heal`. Its heartbeats pass. */
+  /**
+   * Drops the live log and the catch-up replays that this member sends, until `heal`. The member's heartbeats are still
+   * delivered.
+   */
   breakLogPath(from: SimulatedNode): void {
     checkArgument('from', from, EXPECT_NODE);
-    this.note(`the log path is broken: from=${from.host.name}`);
+    this.note(`log replication traffic is dropped: from=${from.host.name}`);
     const logPorts = this.#members
       .flatMap(({ logEndpoint, catchupEndpoint }) => [logEndpoint, catchupEndpoint])
       .map((endpoint) => Number(endpoint.split(':')[1]));
@@ -471,7 +479,10 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.world.network.setDefaultLink({ lossRate: 0, duplicateRate: 0, reorderRate: 0 });
   }
 
-  /** Ends all faults, starts the members that are down, and waits as `settle` does. @throws the errors of `settle`. */
+  /**
+   * Ends all faults, starts the members that are down, and waits for them to catch up (see `settle`). @throws the
+   * errors of `settle`.
+   */
   recover(): Promise<void> {
     this.heal();
     for (const node of this.nodes) {
@@ -485,7 +496,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Injects random faults while clients send messages. Then it recovers, and compares the snapshots of all members.
+   * Injects random faults while clients send messages. Then recovers the cluster, and compares the snapshots of all
+   * members.
    *
    * @throws AeronError INVALID_ARGUMENT for an unknown fault; TIMEOUT if the cluster does not recover.
    */
@@ -494,9 +506,9 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Starts one of the faults of `runFaults`. `recover` ends it.
+   * Injects one of the faults that `runFaults` chooses from. The fault lasts until `recover`.
    *
-   * @throws the errors of `until`, because some faults wait.
+   * @throws the errors of `until`, because some faults wait for a condition.
    */
   async inject(fault: FaultName, victim: SimulatedNode): Promise<void> {
     checkArgument('fault', fault, FAULT_NAME);
@@ -505,8 +517,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Sets whether a new term may replace entries that were already applied, as after a power failure at sync level 0.
-   * The members must still agree with each other.
+   * Sets whether a new leadership term may replace entries that were already applied. This can happen after a power
+   * failure at file sync level 0. The members must still agree with each other.
    */
   permitLoss(isPermitted = true): void {
     checkArgument('isPermitted', isPermitted, Expect.boolean);

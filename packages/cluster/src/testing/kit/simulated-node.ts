@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A machine of a simulated cluster, and its faults. */
+/** A machine of a simulated cluster, with methods to inject faults into it. */
 import type { Aeron } from '@aeron/client';
 import type { ClusterCounterName } from '@aeron/codecs/internal';
 import {
@@ -42,15 +42,15 @@ export interface NodeSetup {
 export class SimulatedNode<Service extends ClusteredService = ClusteredService> {
   /** The index in `nodes`. For an initial member it is also the member id. */
   readonly id: number;
-  /** Errors and warnings of all components, from all starts. */
+  /** The errors and warnings of all the node's components, accumulated across restarts. */
   readonly errors: Error[] = [];
-  /** The settings. Changes apply from the next start on. */
+  /** The node's settings. Changes take effect when the node next starts. */
   readonly properties: Record<string, string>;
   /** Corrupts files, and injects sync faults. */
   readonly disk: NodeDisk;
   /** @internal */
   readonly host: SimulatedHost;
-  /** @internal The installed code, by service id. A change applies from the next start on. */
+  /** @internal The factory of each service, by service id. A change takes effect when the node next starts. */
   serviceFactories: readonly ServiceFactory<Service>[] = [];
   readonly #setup: NodeSetup;
   readonly #diskCapacity: number;
@@ -77,7 +77,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     return addressOf(members.find(({ id }) => id === this.id) as ClusterMember);
   }
 
-  /** @internal The application version of the next start. */
+  /** @internal The application version that the node will run when it next starts. */
   get appVersion(): number {
     return appVersionIn(this.properties);
   }
@@ -87,7 +87,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     return this.#process?.isAlive === true;
   }
 
-  /** Undefined while the node is down, starting, or in an election. */
+  /** The node's role in the cluster. Undefined while the node is down, starting, or in an election. */
   get role(): 'LEADER' | 'FOLLOWER' | undefined {
     if (this.counter('ELECTION_STATE')?.get() !== ELECTION_STATES.CLOSED) {
       return undefined;
@@ -106,12 +106,12 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     return electionStateName(this.counter('ELECTION_STATE')?.get() ?? -1);
   }
 
-  /** -1 while the node is down. */
+  /** The id of the node's current leadership term, or -1 while the node is down. */
   get leadershipTermId(): number {
     return this.counter('LEADERSHIP_TERM_ID')?.get() ?? -1;
   }
 
-  /** The services of the latest start, by their ids. */
+  /** The service instances that were created when the node last started, by service id. */
   get services(): readonly Service[] {
     return this.#services;
   }
@@ -121,7 +121,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     return this.#services[0] as Service;
   }
 
-  /** The error with which the node exited since its latest start. */
+  /** The error with which the node exited, if any. Starting the node clears it. */
   get failure(): Error | undefined {
     return this.#failure;
   }
@@ -135,7 +135,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     return this.isRunning && aeron?.isClosed === false ? aeron : undefined;
   }
 
-  /** @internal A counter of the consensus module; undefined while that does not run. */
+  /** @internal Returns a counter of the consensus module, or undefined while the module is not running. */
   counter(name: ClusterCounterName): AtomicCounter | undefined {
     return this.isRunning ? this.#process?.counter(name) : undefined;
   }
@@ -165,7 +165,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     });
   }
 
-  /** Closes all parts of the node gracefully. It never rejects. */
+  /** Closes all components of the node gracefully. The promise never rejects. */
   async stop(): Promise<void> {
     this.#note('is stopped');
     await this.#process?.stop();
@@ -188,8 +188,8 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   }
 
   /**
-   * Crashes the node just before the n-th disk call from now that changes or syncs a file. Calls are counted from 1,
-   * and the count continues across restarts.
+   * Crashes the node just before its n-th disk call from now. Only calls that change or sync a file count. Calls are
+   * counted from 1, and the count continues across restarts.
    */
   crashAtDiskCall(n: number, kind: CrashKind = 'power', pathIncludes = DATA_DIRECTORY): void {
     checkArgument('n', n, Expect.integer(1));
@@ -200,7 +200,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     disk.faults.onCall = (operation, path) => {
       if (this.isRunning && changesDisk(operation) && path.includes(pathIncludes) && ++count === n) {
         this.#crash(kind, `operation=${operation} path=${path}`);
-        // Detaches the files, so that writes to mapped memory while the error unwinds do not reach the disk.
+        // Detaches the files, so that writes to mapped memory during stack unwinding do not reach the disk.
         for (const each of this.disk.files()) {
           disk.file('stat', each).detach();
         }
@@ -229,7 +229,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     });
   }
 
-  /** Cancels the crashes that have not happened yet. */
+  /** Cancels the crashes that `crashAtDiskCall` and `crashOnElectionState` have scheduled. */
   cancelCrashes(): void {
     this.host.disk.faults.onCall = undefined;
     this.#electionCrash = undefined;
@@ -243,7 +243,10 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     this.host.losePower('kept');
   }
 
-  /** Kills the process, and gives the machine another address under the same name, as happens to a container. */
+  /**
+   * Kills the process, and gives the machine a new IP address under the same host name, as when a container is
+   * rescheduled.
+   */
   move(): void {
     this.#note('moves to another address');
     this.host.losePower('kept');
@@ -263,7 +266,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     this.host.disk.volumeOf(DATA_DIRECTORY).capacity = this.#diskCapacity;
   }
 
-  /** Stalls one component until `resume`; by default all, as a long garbage collection does. */
+  /** Pauses one component until `resume`. By default it pauses all components, like a long garbage collection. */
   pause(part?: 'driver' | 'archive' | 'module' | 'service'): void {
     checkArgument('part', part, Expect.optional(Expect.oneOf('driver', 'archive', 'module', 'service')));
     this.#note(`is paused: part=${part ?? 'all'}`);
@@ -273,8 +276,8 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   }
 
   /**
-   * Lets the node run only for this fraction of each 100 ms, as the CPU limit of a container does. It lasts until
-   * `resume`, also across restarts.
+   * Lets the node run only for this fraction of each 100 ms, as the CPU limit of a container does. The limit survives
+   * restarts, and lasts until `resume`.
    */
   limitCpu(share: number): void {
     checkArgument('share', share, Expect.number(0, 1));
@@ -336,11 +339,11 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
 
 const DATA_DIRECTORY = '/data';
 
-/** An earlier copy of a file. */
+/** A saved copy of a file, which `restore` can write back. */
 export interface FileCopy {
   /** The path of the original file. */
   readonly path: string;
-  /** The content without the hole at its end. */
+  /** The file's content, without the unwritten (sparse) region at its end. */
   readonly data: Uint8Array;
   /** Length of the file in bytes. */
   readonly length: number;
@@ -361,7 +364,7 @@ export class NodeDisk {
     this.#note = note;
   }
 
-  /** Paths of all files of archive and cluster, sorted. */
+  /** Returns the sorted paths of all files of the archive and the cluster. */
   files(): string[] {
     return this.#disk.filesBelow(DATA_DIRECTORY);
   }
@@ -381,7 +384,7 @@ export class NodeDisk {
       length: Expect.required(Expect.nonNegativeInteger),
     });
     const { path, data, length } = copy;
-    this.#note(`gets another copy of a file: path=${path}`);
+    this.#note(`has a file replaced by a saved copy: path=${path}`);
     this.#disk.putDurableFile(path, data, length);
   }
 
@@ -399,7 +402,7 @@ export class NodeDisk {
     file.flip(offset, 1 << bit);
   }
 
-  /** Puts other bytes into a file, as a lost or misdirected write does. The file grows if needed. */
+  /** Overwrites bytes of a file, to simulate a lost or misdirected write. The file grows if needed. */
   overwrite(path: string, offset: number, bytes: Uint8Array): void {
     checkArgument('path', path, Expect.name);
     checkArgument('offset', offset, Expect.nonNegativeInteger);
@@ -439,8 +442,8 @@ export class NodeDisk {
   }
 
   /**
-   * Makes the next syncs fail. As on Linux, the data of a failed sync stays readable until the power fails, but no
-   * later sync stores it.
+   * Makes the next `count` syncs fail. As on Linux, the data of a failed sync stays readable until a power failure, but
+   * no later sync writes it to the disk.
    */
   failSyncs(count = 1, pathIncludes = DATA_DIRECTORY): void {
     checkArgument('count', count, Expect.limit(0));

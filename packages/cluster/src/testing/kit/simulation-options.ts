@@ -19,15 +19,18 @@ export type ServiceFactory<Service extends ClusteredService = ClusteredService> 
 
 /** One release of the user's code. */
 export interface Release<Service extends ClusteredService = ClusteredService> {
-  /** The service, or all of them in the order of their ids. */
+  /** The factory of the service, or a list of factories in the order of the service ids. */
   readonly service: ServiceFactory<Service> | readonly ServiceFactory<Service>[];
-  /** Its `aeron.cluster.app.version`, such as `1.0.1`. Default: the one in `properties`, or 0.0.1. */
+  /** The release's `aeron.cluster.app.version`, such as `1.0.1`. Default: the value in `properties`, or 0.0.1. */
   readonly appVersion?: string | number | undefined;
 }
 
 export const APP_VERSION = 'aeron.cluster.app.version';
 
-/** Returns the configured application version, or the default if it is invalid. The node reports that at startup. */
+/**
+ * Returns the configured application version, or the default if it is invalid. The node itself reports an invalid
+ * version at startup.
+ */
 export function appVersionIn(properties: Readonly<Record<string, string>>): number {
   const { appVersion } = directorySettings.rows;
   return appVersion.parse(properties[APP_VERSION] ?? '').value ?? appVersion.defaultValue;
@@ -42,8 +45,8 @@ export const RELEASE_OPTIONS: OptionKinds<Release> = {
 };
 
 /**
- * The settings of a simulated node. Only paths and lengths differ from a real node. Small terms and segments make a run
- * cheap, and make it cross term and segment boundaries.
+ * The settings of a simulated node. Only paths and lengths differ from a real node. Small term buffers and segments
+ * make a simulation faster, and make its data cross term and segment boundaries.
  */
 export const SIMULATION_PROPERTIES: Readonly<Record<string, string>> = {
   'aeron.dir': '/dev/shm/aeron',

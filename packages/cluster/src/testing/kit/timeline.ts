@@ -4,7 +4,7 @@ import { isAeronError, NS_PER_MS, realTime } from '@aeron/core/internal';
 import { type MemoryPool, SimulatedWorld } from '@aeron/core/internal-testing';
 import type { PolledAgent } from './polled-agent.ts';
 
-/** While no agent has work, steps grow up to this length. */
+/** While no agent has work, the simulation's time step doubles, up to this length. */
 const MAX_STEP_MS = 16;
 /** The cluster is idle after this many steps without a `markActive`. */
 const ACTIVE_STEPS = 24;
@@ -20,7 +20,9 @@ export class Timeline {
   readonly polledAgents = new Set<PolledAgent>();
   /** The number of times that a script was resumed. */
   resumeCount = 0;
-  /** The minimum step while the cluster is idle. A larger one is faster, because it covers several heartbeats. */
+  /**
+   * The minimum time step while the cluster is idle. A larger step runs faster, because it spans several heartbeats.
+   */
   idleStepMs = 1;
   /** The length of the current step. No agent runs again before the step has ended. */
   tickMs = 1;
@@ -63,7 +65,7 @@ export class Timeline {
     this.#failure ??= { error };
   }
 
-  /** Resolves when the condition holds. Rejects with what it throws. */
+  /** Resolves when the condition is true. Rejects if the condition throws. */
   when(condition: () => boolean): Promise<void> {
     return new Promise((resolve, reject) => {
       const check = (): void => {
