@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The aeron-stat command: shows the counters of a driver, live if standard output is a terminal. */
+/** The aeron-stat command: shows the counters of a driver, and refreshes them if stdout is a terminal. */
 
 import { emitKeypressEvents } from 'node:readline';
 import { styleText } from 'node:util';
@@ -71,7 +71,7 @@ async function runLive(context: ToolContext, options: StatOptions): Promise<unde
 }
 
 // The terminal for the live screen of aeron-stat. The library log-update repaints in place, and hides and restores the
-// cursor. Single keys are read if standard input is a terminal.
+// cursor. If standard input is a terminal, key presses scroll or quit the screen.
 
 const DEFAULT_ROWS = 24;
 const DEFAULT_COLUMNS = 80;
@@ -161,7 +161,7 @@ class NodeStatTerminal implements StatTerminal {
 
   readonly #onResize = (): void => this.#listener(undefined);
 
-  /** In raw mode, Ctrl-C is a key, not a signal. */
+  /** In raw mode, Ctrl-C arrives as a key press, not as SIGINT. */
   readonly #onKey = (_text: string | undefined, { name = '', ctrl = false }: Key): void => {
     if (name === 'q' || (ctrl && (name === 'c' || name === 'd'))) {
       this.#quit();

@@ -35,14 +35,14 @@ void runProgram({
   logsEvents: () => true,
   onlyLogs: true,
   run: async ({ sources, resolve, signal, logger }) => {
-    preferArenas(); // otherwise mapping each large log would cause a garbage collection that stalls all streams
+    preferArenas(); // otherwise mapping a large log buffer would trigger a garbage collection that stalls all streams
     let shutDownGracefully: () => void = () => undefined;
     const shutdown = new Promise<undefined>((end) => {
       shutDownGracefully = () => end(undefined);
     });
     signal.addEventListener('abort', () => shutDownGracefully());
-    // Without security keys, the umask decides which other users can be clients, as in Java Aeron. With security keys,
-    // the messages are meant to be secret, so the files stay private by default.
+    // Without security keys, the umask decides which OS users can access the driver's files as clients, as in Java
+    // Aeron. With security keys, the messages are meant to be secret, so the files stay private by default.
     const defaults = resolve().securityKeyFile === undefined ? { 'aeron.file.access': 'umask' } : {};
     const driver = await MediaDriver.launch({
       ...sources,

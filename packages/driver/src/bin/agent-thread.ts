@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Module of the worker threads for sender, receiver and native resources in the modes DEDICATED and SHARED_NETWORK. */
+/** Entry point of the sender, receiver and native-resource worker threads in DEDICATED and SHARED_NETWORK mode. */
 import { ComponentLogger, nodePlatform, nodeThreadContext, serveAgentThread } from '@aeron/core/internal';
 import { platformOptions } from '../config/driver-config.ts';
 import { type AgentThreadData, startThreadAgents } from '../launch/agent-thread.ts';

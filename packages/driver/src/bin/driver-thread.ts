@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Module of the worker thread that runs a driver, so that the application's event loop can't delay it. The thread runs
- * all agents in SHARED mode, otherwise only the conductor.
+ * Entry point of the worker thread that runs a driver, so that the application's event loop can't delay the driver. In
+ * SHARED mode, the thread runs all agents. In other modes, it runs only the conductor.
  */
 import { ComponentLogger, nodePlatform, nodeThreadContext, serveServerThread } from '@aeron/core/internal';
 import { platformOptions } from '../config/driver-config.ts';

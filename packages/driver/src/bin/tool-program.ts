@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The common part of the command-line tools: shared options and advice for errors. */
+/** Code that the command-line tools share: common options, and advice that is printed with errors. */
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import {
   type CommandInfo,
@@ -21,7 +21,7 @@ const commonSettings = joinSettings(
   settingsTable({
     timeoutMs: durationInMs({
       default: '1s',
-      doc: 'Timeout for a driver that is still starting, in ms or with a unit.',
+      doc: 'How long to wait for a driver that is still starting, in ms or with a unit.',
     }),
   }),
 );
@@ -38,13 +38,13 @@ export interface ToolProgram<T extends SettingsTable> {
   readonly description: string;
   readonly arguments?: readonly ArgumentRow[];
   readonly commands?: Readonly<Record<string, CommandInfo>>;
-  /** Settings of this tool, and their options. */
+  /** The settings that are specific to this tool. `options` maps them to command-line flags. */
   readonly settings?: T;
   readonly options?: { readonly [K in keyof T['rows']]?: string };
   readonly examples?: readonly string[];
   /** False for a tool that reads a given file. Such a tool has no options for the driver's directory. */
   readonly usesDirectory?: boolean;
-  /** Returns a description of the mode, such as `with --file`, and the flags that are rejected in that mode. */
+  /** Returns the tool's current mode as text, such as `with --file`, followed by the flags that this mode rejects. */
   readonly unusedOptions?: (settings: SettingsConfig<T>) => readonly [mode: string, ...flags: string[]];
   run(context: ToolContext, settings: SettingsConfig<T>, args: readonly string[]): ProgramText | Promise<undefined>;
 }

@@ -22,7 +22,7 @@ export function throwInvalidUri(channel: string | ChannelUri, problem: MessageTe
   throw invalidUri(String(channel), problem);
 }
 
-/** Like `throwInvalidUri`, if only a part of the channel is known. @throws AeronError INVALID_URI. */
+/** Like `throwInvalidUri`, for callers that do not have the full channel URI. @throws AeronError INVALID_URI. */
 export function throwInvalidChannel(message: MessageText): never {
   throw new AeronError('INVALID_URI', message);
 }
@@ -63,7 +63,8 @@ export function errorResponse(error: unknown): ErrorResponse {
 
 /**
  * Returns the error message for a client. INVALID_CHANNEL and GENERIC_ERROR get the same prefix as in the C driver,
- * because applications search for those words. The messages of the other codes already contain the name of their code.
+ * because applications search messages for that prefix. The messages of the other codes already contain the name of
+ * their code.
  */
 export function clientErrorText({ errorCode, message }: ErrorResponse): string {
   switch (errorCode) {

@@ -67,7 +67,7 @@ export interface InterfaceSearch {
  * Loopback interfaces come last, and longer prefixes come first. The wildcard address needs no search, except for
  * multicast channels.
  *
- * @param interfaces lists the interfaces. Listing is slow, so this function is called only if a search is needed.
+ * @param interfaces lists the interfaces. Listing is slow, so this callback is called only if a search is needed.
  * @throws AeronError INVALID_URI if no interface matches.
  */
 export function searchInterface(
@@ -98,7 +98,10 @@ export function searchInterface(
   return toFoundInterface(match, address.port);
 }
 
-/** Finds a named interface's first address of this family. @throws AeronError INVALID_URI if there is none. */
+/**
+ * Finds the named interface's first IPv4 or IPv6 address, depending on `family`. @throws AeronError INVALID_URI if
+ * there is none.
+ */
 export function namedInterface(
   { name, port }: { readonly name: string; readonly port: number },
   family: SocketAddress['family'],

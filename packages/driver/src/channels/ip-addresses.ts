@@ -28,7 +28,9 @@ const PRIVATE_NETWORKS: readonly (readonly [address: string, prefixLength: numbe
   ['fe80::', 10],
 ];
 
-/** Whether the address is in a private network, which the internet does not route. Loopback addresses do not count. */
+/**
+ * Whether the address is in a private network, which the internet does not route. Returns false for loopback addresses.
+ */
 export function isPrivateAddress(address: string): boolean {
   const bytes = parseIpAddress(address);
   return (
@@ -63,7 +65,10 @@ export function isSameSocketAddress(a: SocketAddress, b: SocketAddress): boolean
   return a.port === b.port && isSameAddress(a.address, b.address);
 }
 
-/** Formats an address for a channel's canonical form. IPv6 has all eight groups, and any `%interface` suffix. */
+/**
+ * Formats an address for a channel's canonical form. An IPv6 address is written with all eight groups, followed by
+ * `%interface` if an interface is given.
+ */
 export function hostAddressText(address: string, interfaceName: string | undefined): string {
   const bytes = parseIpAddress(address);
   if (bytes === undefined || bytes.length === IPV4_ADDRESS_LENGTH) {

@@ -5,7 +5,7 @@
  */
 import { type MessageText, withFields } from '@aeron/core/internal';
 
-/** The URI parameter that contains the name. */
+/** The URI parameter that contains the name to resolve. */
 export type NameParameter = 'endpoint' | 'control';
 
 /** The address of a resolved name. It can contain a scope, as in `fe80::1%eth0`. */
@@ -24,7 +24,9 @@ export interface NameResolution {
 export interface NameResolver {
   /** The name of the resolver, for error messages. */
   readonly name: string;
-  /** Maps `name` to another `host:port`, or returns it unchanged. `isReLookup` is true for a re-resolution. */
+  /**
+   * Maps `name` to another `host:port`, or returns it unchanged. `isReLookup` is true if the name was resolved before.
+   */
   lookup(name: string, parameter: NameParameter, isReLookup: boolean): string;
   /** Starts to look up an address. @param host a name, or a numeric address without brackets. */
   resolve(host: string, parameter: NameParameter, isReResolution: boolean): NameResolution;
@@ -35,8 +37,8 @@ export function settledResolution(result: ResolvedAddress | undefined): NameReso
 }
 
 /**
- * Returns the error message for an unresolved name, using the same key words as the C and Java drivers, so that users
- * can search for them.
+ * Returns the error message for an unresolved name. Its key words match the C and Java drivers, so that users can
+ * search for them.
  */
 export function unresolvedProblem(
   parameter: NameParameter | 'interface',
@@ -46,7 +48,7 @@ export function unresolvedProblem(
   return withFields`Unable to resolve host (unknown host): unresolved - ${parameter}=${text}, name-resolver=${name}`;
 }
 
-/** A resolver that must be polled. */
+/** A resolver with background work, which the driver runs by calling `doWork`. */
 export interface NameResolverAgent extends NameResolver {
   /** Whether `doWork` has anything to do. */
   readonly hasOwnWork?: boolean;

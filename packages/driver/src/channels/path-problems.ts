@@ -7,15 +7,22 @@ import { AeronError, type DatagramSocket, joinMessages, withFields } from '@aero
 import { type DroppedStream, LARGE_DATAGRAMS } from './large-datagrams-warning.ts';
 
 /**
- * A datagram length that every IP path carries. With headers and encryption, such a datagram stays within 576 bytes.
+ * A datagram length that is small enough for every IP network. With headers and encryption, such a datagram stays
+ * within 576 bytes.
  */
 export const SMALL_DATAGRAM_BYTES = 512;
-/** The suggested MTUs. With headers and encryption, they fit Ethernet and the IPv6 minimum of 1280 bytes. */
+/**
+ * The MTUs that the warning suggests. With headers and encryption, 1408 fits Ethernet, and 1184 fits the IPv6 minimum
+ * of 1280 bytes.
+ */
 const COMMON_MTU_LENGTHS = [1408, 1184];
 /** How often a warning repeats while its fault lasts, so that tools can tell current faults from past ones. */
 export const PATH_WARNING_INTERVAL_NS = 10_000_000_000;
 
-/** Creates the MTU black hole warning. `lostLength` is the length of the lost datagram, or an upper bound. */
+/**
+ * Creates the warning that the network drops large datagrams. `lostLength` is the length of the lost datagram, or an
+ * upper bound.
+ */
 export function largeDatagramsWarning(stream: DroppedStream, lostLength: number, channel: string): AeronError {
   const mtuLength = COMMON_MTU_LENGTHS.find((length) => length < lostLength) ?? SMALL_DATAGRAM_BYTES;
   const text = joinMessages([
@@ -39,8 +46,8 @@ export class MulticastMembership {
   }
 
   /**
-   * Rejoins the group if needed; call this method once a second. Returns a warning when the interface goes down or
-   * comes back.
+   * Rejoins the multicast group if needed; call this method once a second. Returns a warning when the interface goes
+   * down or comes back.
    */
   renew(sockets: readonly DatagramSocket[]): AeronError | undefined {
     const wasMissing = this.#isMissing;

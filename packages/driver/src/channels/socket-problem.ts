@@ -9,7 +9,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   EADDRINUSE: 'Address already in use: choose another port, or stop the process that uses this one',
   EADDRNOTAVAIL: 'Cannot assign requested address: no network interface on this machine has this address',
   EINVAL:
-    "Invalid argument: usually the socket is bound to a loopback address, from which no packet can reach another machine. Check the channel's own address, and whether /etc/hosts maps this machine's name to 127.0.1.1",
+    "Invalid argument: usually the socket is bound to a loopback address, from which no packet can reach another machine. Check the local address in the channel URI, and whether /etc/hosts maps this machine's name to 127.0.1.1",
   EACCES: 'Permission denied: ports below 1024 require a privileged user',
 };
 

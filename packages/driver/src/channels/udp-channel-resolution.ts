@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Converts a UDP channel URI into a UdpChannel by resolving its names. It never blocks, and must be polled. It runs in
- * the native-resource agent.
+ * Converts a UDP channel URI into a UdpChannel by resolving its names. The conversion never blocks, and must be polled.
+ * It runs in the native-resource agent.
  */
 import {
   type ChannelUri,
@@ -31,7 +31,7 @@ import { parseChannel } from './parse-channel.ts';
 import { type ControlMode, canonicalForm, type UdpChannel } from './udp-channel.ts';
 
 export interface UdpChannelDependencies {
-  /** Resolves `endpoint` and `control`. */
+  /** Resolves the URI parameters `endpoint` and `control`. */
   readonly resolver: NameResolver;
   /** Resolves `interface`, which is always a host name or address of this machine. */
   readonly hostResolver: NameResolver;
@@ -40,7 +40,9 @@ export interface UdpChannelDependencies {
   readonly multicastTtl: number;
   /** Whether the driver has transport security. */
   readonly hasKeys?: boolean;
-  /** Returns a unique suffix for the canonical form of a channel that must not share an endpoint. */
+  /**
+   * Returns a unique number. It is appended to a channel's canonical form if the channel must not share an endpoint.
+   */
   readonly nextUniqueNumber: () => number;
 }
 
@@ -160,7 +162,7 @@ export class UdpChannelResolution {
     });
   }
 
-  /** Builds a unicast channel. The interface is undefined if `local` is the explicit control address. */
+  /** Builds a unicast channel. `iface` is undefined if `local` comes from the URI's `control` parameter. */
   #unicast(remote: SocketAddress, local: SocketAddress, iface: FoundInterface | undefined): UdpChannel {
     const { controlText = '', endpointText = this.#hostAndPortText(remote) } = this.#parameters;
     const hasExplicitControl = iface === undefined;
@@ -242,16 +244,16 @@ export function multicastControlAddress(data: SocketAddress): SocketAddress {
   const last = bytes.length - 1;
   if ((bytes[last] ?? 0) % 2 === 0) {
     throwInvalidChannel(
-      withFields`multicast data address must be odd: address=${data.address}, because the next one is used for control frames`,
+      withFields`multicast data address must be odd: address=${data.address}, because the next higher address is used for control frames`,
     );
   }
-  // Wraps from 255 to 0 without a carry, as in Java Aeron.
+  // The last byte wraps from 255 to 0 without a carry, as in Java Aeron.
   bytes[last] = (bytes[last] ?? 0) + 1;
   const scope = /%.*/s.exec(data.address)?.[0] ?? '';
   return { family: data.family, address: formatIpAddress(bytes) + scope, port: data.port };
 }
 
-/** The offset of the frame header's reserved value, relative to the payload. A timestamp can be written there. */
+/** The offset of the frame header's reserved value field, relative to the payload. The field can hold a timestamp. */
 const RESERVED_VALUE_TIMESTAMP_OFFSET = -8;
 
 /** The parts of a channel that need no name resolution. */
@@ -299,9 +301,9 @@ function udpChannelParameters(text: string) {
 
 function ownerKeyName(uri: ChannelUri): { readonly ownerKeyName?: string | undefined } {
   const owner = parseIdentity(uriParameter(uri, 'owner'));
-  // If the channel's `owner` is a client or a replica, the channel's sockets are restricted to that peer's key. A
-  // replica's response channel is the exception, because replicas share that channel's UDP port with the members. The
-  // exception is safe, because a response channel sends only to the address that a request came from.
+  // If the channel's `owner` is a client or a replica, only the peer with the owner's key can use the channel's
+  // sockets. A replica's response channel is the exception, because replicas share that channel's UDP port with the
+  // members. The exception is safe, because a response channel sends only to the address that a request came from.
   const isPinned = owner?.startsWith('client:') || (owner?.startsWith('replica:') && !uri.hasControlModeResponse);
   return owner !== undefined && isPinned ? { ownerKeyName: keyNameOf(owner) } : {};
 }

@@ -29,14 +29,10 @@ export interface UdpChannel {
   readonly controlText: string | undefined;
   /** The `security` parameter, or undefined if the URI has none. */
   readonly security?: ChannelSecurity | undefined;
-  /**
-   * The name of the security key of the peer that requested the publication. Only that peer can receive the
-   * publication.
-   */
+  /** The key name of the remote peer that requested the publication. Only that peer can receive the publication. */
   readonly ownerKeyName?: string | undefined;
   /**
-   * The `path-id` parameter (a NAT traversal path), and the name of the security key that a peer needs to open that
-   * path.
+   * `id` is the `path-id` parameter, which identifies a route through NAT. Only the key `keyName` may open that route.
    */
   readonly path?: { readonly id: bigint; readonly keyName: string | undefined };
   readonly acceptsPaths?: boolean;
@@ -59,7 +55,10 @@ export interface UdpChannel {
   readonly groupTag: bigint | undefined;
   /** The delay before a NAK, or undefined if the URI does not set it. */
   readonly nakDelayNs: number | undefined;
-  /** The payload offset at which a timestamp is written. -8 means the reserved value, and undefined means none. */
+  /**
+   * The payload offset at which a timestamp is written. -8 means the frame header's reserved value field, and undefined
+   * means no timestamp.
+   */
   readonly sendTimestampOffset: number | undefined;
   readonly receiveTimestampOffset: number | undefined;
 }
@@ -77,12 +76,12 @@ export function routeIdOf({ address, port }: SocketAddress): number {
   return (Math.imul(hash, 65_599) + port) | 0;
 }
 
-/** Whether the destinations are added later, by clients or by receivers. */
+/** Whether the channel is multi-destination-cast: clients or receivers add its destinations at run time. */
 export function isMultiDestination({ controlMode }: Pick<UdpChannel, 'controlMode'>): boolean {
   return controlMode === 'manual' || controlMode === 'dynamic';
 }
 
-/** Whether there can be several receivers. */
+/** Whether the channel can have several receivers. */
 export function hasGroupSemantics(channel: Pick<UdpChannel, 'controlMode' | 'isMulticast'>): boolean {
   return channel.isMulticast || isMultiDestination(channel);
 }

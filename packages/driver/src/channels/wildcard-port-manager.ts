@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Chooses the ports for channels with port 0 from a configured range, so that a firewall can allow them. The sender and
- * the receiver each have their own manager. A manager does not know which ports other processes use.
+ * Assigns a port from a configured range to each channel that specifies port 0, so that a firewall can allow those
+ * ports. The sender and the receiver each have their own manager. A manager does not know which ports other processes
+ * use.
  */
 import { AeronError, assert, type SocketAddress } from '@aeron/core/internal';
 import type { UdpChannel } from './udp-channel.ts';
@@ -12,7 +13,7 @@ export interface PortRange {
   readonly high: number;
 }
 
-/** Parses a validated `low high` string. Returns undefined if the operating system chooses the ports. */
+/** Parses a validated port range in the format `low high`. Returns undefined if the OS is to choose the ports. */
 export function parsePortRange(text: string | undefined): PortRange | undefined {
   const ports = /^(\d+) +(\d+)$/.exec(text ?? '');
   const high = Number(ports?.[2] ?? 0);
@@ -27,7 +28,9 @@ export class WildcardPortManager {
   readonly #socketCounts = new Map<number, number>();
   #nextPort: number;
 
-  /** @param isSender whether this is the sender's manager, which uses the range only for channels with `control`. */
+  /**
+   * @param isSender whether this is the sender's manager. It assigns ports only to channels with a `control` address.
+   */
   constructor(range: PortRange | undefined, isSender: boolean) {
     this.#range = range;
     this.#isSender = isSender;
@@ -64,7 +67,7 @@ export class WildcardPortManager {
     }
   }
 
-  /** Picks the next free port round-robin, so that recently released or unbindable ports are retried last. */
+  /** Picks the next free port round-robin, so that a port that was just released or failed to bind is tried last. */
   #pick({ low, high }: PortRange): number {
     const count = high - low + 1;
     for (let i = 0; i < count; i++) {

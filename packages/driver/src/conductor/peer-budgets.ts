@@ -123,7 +123,10 @@ export class PeerBudgets {
   admit(identity: string, logKind: LogKind, requirements: LogRequirements): LogReservation {
     const [streams, memory, tables] = [this.#streams, this.#memory, this.#pageTables];
     assert(memory.total <= this.memoryBudget.reservedBytes, 'peers are charged more memory than is reserved');
-    assert(tables.total === this.memoryBudget.pageTablesLength, 'the memory budget and the peer quotas have different page table totals');
+    assert(
+      tables.total === this.memoryBudget.pageTablesLength,
+      'the memory budget and the peer quotas have different page table totals',
+    );
     const weight = streamWeight(requirements.termLength);
     const reservation = this.#newReservation(requirements, this.#peerOwner(identity, weight));
     const { reservedBytes, pageTablesLength } = reservation;

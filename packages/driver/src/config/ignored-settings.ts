@@ -28,7 +28,10 @@ export const ignoredSettings = settingsTable(
       '-1',
     ),
     nativeResourceAgentCpuAffinity: ignored(
-      text({ property: 'aeron.driver.native.resource.agent.cpu.affinity', doc: 'CPU core of the native-resource agent.' }),
+      text({
+        property: 'aeron.driver.native.resource.agent.cpu.affinity',
+        doc: 'CPU core of the native-resource agent.',
+      }),
       NO_PINNING,
       '-1',
     ),
@@ -51,7 +54,10 @@ export const ignoredSettings = settingsTable(
       NO_C_CODE,
     ),
     transportBindingsMedia: ignored(
-      text({ property: 'aeron.udp.channel.transport.bindings.media', doc: 'UDP implementation that the C driver uses for channels.' }),
+      text({
+        property: 'aeron.udp.channel.transport.bindings.media',
+        doc: 'UDP implementation that the C driver uses for channels.',
+      }),
       NO_BINDINGS,
       'default',
     ),

@@ -242,7 +242,10 @@ async function startIn(
       // Windows can't delete a file while a client has the file mapped. The driver still stopped successfully, so this
       // is only a warning.
       const details = withFields`aeron.dir=${setup.config.aeronDirectoryName}`;
-      setup.hooks.logger.log('CLEANUP_FAILED', withFields`failed to delete the driver directory: ${details}: ${toError(error).message}`);
+      setup.hooks.logger.log(
+        'CLEANUP_FAILED',
+        withFields`failed to delete the driver directory: ${details}: ${toError(error).message}`,
+      );
     }
   };
   const cancelOnExit = setup.platform.host.onExit(() => release(true));

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Lists symptoms under their cause. See docs/internals/recovery.md#root-cause-reporting. */
+/**
+ * Groups diagnostic findings, so that symptoms are listed under their root cause. See
+ * docs/internals/recovery.md#root-cause-reporting.
+ */
 import type { Cluster } from './clusters.ts';
 import { type DriverState, type Finding, type LoggedError, RECENT_MS, SEVERITIES } from './driver-state.ts';
 import type { FindingCode } from './finding-codes.ts';
@@ -20,9 +23,9 @@ const INCIDENT_INDICATORS: readonly FindingCode[] = [
 const UNREACHABLE_CODES = ['WAITING_FOR_MEMBERS', 'QUORUM_UNREACHABLE'];
 
 /**
- * The signs of a cluster incident that may be only symptoms, either of an unlisted sign or of an earlier entry in this
- * list. Every unlisted sign is a root cause. If there is no root cause, the first symptom found in this order is used
- * as the cause.
+ * The incident findings that may be only symptoms: of a finding that is not in this list, or of an earlier entry. Every
+ * incident finding that is not in this list is a root cause. If there is no root cause, the first symptom found in this
+ * order is used as the cause.
  */
 const SYMPTOMS = [
   ...UNREACHABLE_CODES,
@@ -35,8 +38,8 @@ const SYMPTOMS = [
 ];
 
 /**
- * Faults that are not root causes if the same member has a more specific fault. NOT_READY represents a problem without
- * its own code, such as a hung thread.
+ * Faults that are not root causes if the same member has a more specific fault. NOT_READY stands for any problem that
+ * has no code, such as a hung thread.
  */
 const GENERIC_FAULTS = ['REPAIR_NEEDED', 'NOT_READY'];
 
@@ -50,14 +53,14 @@ const KEY_ERRORS = [
   'SECURITY_KEY_MISMATCH',
 ];
 
-/** The side effects of a cluster incident in its members' drivers, besides errors and stalled streams. */
+/** The findings that a cluster incident causes in its members' drivers, in addition to stalled cluster streams. */
 const SIDE_EFFECTS: readonly FindingCode[] = ['ERROR_LOGGED', 'CLIENT_TIMEOUTS', 'SHORT_SENDS', 'SLOW_CYCLE'];
 
 const SERVICE_FILE_CORRUPT = /a service file is (still )?corrupt/;
 
 /**
- * The causes that are no cluster incidents, each with the findings of the same driver that it explains. The patterns
- * match a finding's code followed by its text. An earlier cause can explain a later one.
+ * Root causes other than cluster incidents. Each is paired with the symptoms that it explains on the same driver. The
+ * patterns match a finding's code followed by its text. An earlier cause can explain a later one.
  */
 const LOCAL_CAUSES: readonly (readonly [cause: RegExp, symptom: RegExp])[] = [
   [/^ARCHIVE_STOPPED/, /^(ARCHIVE_STOPPED|CLIENT_TIMEOUTS|SUBSCRIBER_\w+ .*\(archive)/],
@@ -78,7 +81,10 @@ export function loggedErrorCode({ text }: LoggedError): string | undefined {
   return /^[\w.]+ \[(\w+)\]: /.exec(text)?.[1];
 }
 
-/** Finds the fatal error that stopped a server of this driver. In-process restarts are ignored. */
+/**
+ * Finds the fatal error that stopped a server that uses this driver. Ignores errors that only caused an in-process
+ * restart.
+ */
 export function fatalErrorOf({ errors }: DriverState): LoggedError | undefined {
   return errors.find(({ text }) => /^[^\n]*: FATAL - /.test(text) && !text.includes('[CLUSTER_RESTART]'));
 }
@@ -158,7 +164,7 @@ function findingKind({ code, reportedCode }: Finding): string {
   return code === 'MEMBER_DISK_FULL' ? 'STORAGE_SPACE' : code === 'DRIVER_STOPPED' ? code : (reportedCode ?? code);
 }
 
-/** @returns one finding for each distinct cause; none if the cluster has no incident. */
+/** Returns one finding for each distinct root cause, or an empty list if the cluster has no incident. */
 function findRootCauses(related: readonly Finding[]): Finding[] {
   const indicators = INCIDENT_INDICATORS.flatMap((code) => related.filter((finding) => finding.code === code));
   const firstOf = (kinds: readonly string[], candidates: readonly Finding[]): Finding[] =>
@@ -176,7 +182,9 @@ function findRootCauses(related: readonly Finding[]): Finding[] {
   return loggedCauses.length > 0 ? loggedCauses : firstOf(SYMPTOMS, indicators);
 }
 
-/** A symptom belongs to a cause of the same kind, or else to a cause on the same driver, or else to the first cause. */
+/**
+ * Assigns each symptom to a cause of the same kind, or else to a cause on the same driver, or else to the first cause.
+ */
 function withSymptoms(causes: readonly Finding[], related: readonly Finding[]): Finding[] {
   const causeOf = (symptom: Finding): Finding | undefined =>
     causes.find((cause) => findingKind(cause) === findingKind(symptom)) ??
@@ -194,8 +202,7 @@ function withSymptoms(causes: readonly Finding[], related: readonly Finding[]): 
 }
 
 /**
- * Attaches symptoms to a cause, and raises the cause's severity to that of the most severe symptom that indicates an
- * incident.
+ * Attaches symptoms to a cause. If a symptom in `INCIDENT_INDICATORS` is more severe, the cause takes on its severity.
  */
 function mergeSymptoms(cause: Finding, symptoms: readonly Finding[]): Finding {
   const indicators = [cause, ...symptoms.filter(({ code }) => INCIDENT_INDICATORS.includes(code))];

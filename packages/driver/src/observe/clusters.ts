@@ -1,22 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Which members form a cluster, and why the consumers of its topics wait. See
+ * Groups members into clusters, and diagnoses the topic consumers of each cluster. See
  * docs/internals/typed-services.md#consumers.
  */
 import type { ConsumerState, Diagnosis, DriverState, MemberState } from './driver-state.ts';
 import { formatCount, formatDuration } from './format.ts';
 
 /**
- * A consumer without an instance counts as stuck once a message is overdue by this long. The time is long enough for
- * the consumer's process to restart.
+ * A consumer with no running instance counts as stuck once a message has waited this long for delivery. That leaves
+ * enough time for the consumer's process to restart.
  */
 const ABANDONED_MS = 10_000;
 /**
- * A running consumer that finishes nothing counts as stuck once a message is overdue by this long. The time is twice
- * the default deadline of a handler.
+ * A running consumer that completes no messages counts as stuck once a message has waited this long for delivery. This
+ * is twice the default deadline of a message handler.
  */
 const STUCK_MS = 60_000;
-/** A consumer counts as lagging once a message is overdue by this long, as in the alert AeronConsumerBehind. */
+/**
+ * A consumer counts as behind once a message has waited this long for delivery, as in the alert AeronConsumerBehind.
+ */
 const BEHIND_MS = 300_000;
 
 export interface ClusterNode {
@@ -29,14 +31,15 @@ export interface Cluster {
   readonly key: string;
   readonly nodes: readonly ClusterNode[];
   /**
-   * The running member with the latest leadership term, whose counters provide the topics. All members have the same
-   * topics, so this member need not be the leader.
+   * The member whose counters are used to show the topics: the running member with the latest leadership term. It need
+   * not be the leader, because all members have the same topics.
    */
   readonly referenceMember: ClusterNode | undefined;
 }
 
 /**
- * Groups the members into clusters. Most clusters have the cluster id 0, so the incarnation id distinguishes them.
+ * Groups the members into clusters. Most clusters have the cluster id 0, so the incarnation id is used to tell them
+ * apart.
  *
  * Java members have no incarnation id. If two Java members have the same member id, it is unknown which members belong
  * together, and each is shown alone.
@@ -85,7 +88,7 @@ function findReferenceMember(nodes: readonly ClusterNode[]): ClusterNode | undef
  */
 const UNREACHABLE_AFTER_MS = 3000;
 
-/** The members that are unreachable from a leader. */
+/** The followers with which this leader has had no contact for `UNREACHABLE_AFTER_MS`. */
 export function unreachableFollowers({ followers }: MemberState): MemberState['followers'] {
   return followers.filter(({ lastContactMs }) => lastContactMs >= UNREACHABLE_AFTER_MS);
 }
@@ -96,7 +99,7 @@ export function clusterText(key: string): string {
 }
 
 export interface ConsumerStatus {
-  /** Messages that are deliberately held, for a retry or a delay, never make the state worse than `waiting`. */
+  /** The consumer's state. Messages that wait for a retry or a scheduled delay never make it worse than `waiting`. */
   readonly state: 'stuck' | 'behind' | 'waiting' | 'working' | 'up to date';
   readonly reason: string;
 }

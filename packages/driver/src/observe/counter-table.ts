@@ -55,7 +55,7 @@ export class CopiedCounter {
     return this.#copy.getCounterReferenceIdBigInt(this.id);
   }
 
-  /** Raw text from shared memory. Pass it through `printable` before printing. */
+  /** The unsanitised label from shared memory. Pass it through `printable` before printing. */
   get label(): string {
     return this.#copy.getCounterLabel(this.id);
   }
@@ -78,7 +78,7 @@ export class CounterTable {
   readonly all: CopiedCounter[] = [];
   readonly #byType = new Map<number, CopiedCounter[]>();
 
-  /** @param copy reads memory that no other thread or process changes. */
+  /** @param copy a reader over a private copy of the counters, which no other thread or process changes. */
   constructor(copy: CountersReader) {
     for (let id = copy.nextAllocated(0); id !== NULL_COUNTER_ID; id = copy.nextAllocated(id + 1)) {
       const counter = new CopiedCounter(id, copy);
@@ -87,7 +87,7 @@ export class CounterTable {
     }
   }
 
-  /** Copies the counters of a driver whose file is mapped. */
+  /** Copies the counters from a driver's memory-mapped CnC file. */
   static copyOf(mapped: CountersReader): CounterTable {
     let count = 0;
     for (let id = mapped.nextAllocated(0); id !== NULL_COUNTER_ID; id = mapped.nextAllocated(id + 1)) {
@@ -103,7 +103,7 @@ export class CounterTable {
         COUNTER_METADATA_LENGTH,
       );
       values.putBytes(id * COUNTER_LENGTH, mapped.valuesBuffer, id * COUNTER_LENGTH, COUNTER_LENGTH);
-      // Read the value again as one word, because the byte copy may have been a torn read.
+      // Read the value again as one 64-bit word, because it may have changed while its bytes were being copied.
       values.putBigInt64(id * COUNTER_LENGTH, mapped.getCounterValueBigInt(id));
       return true;
     };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Samples one driver's directory. It opens the files for each sample, so it follows restarts and keeps nothing open.
+ * Samples the state of one driver from its directory. It reopens the files for each sample, so it keeps working after a
+ * driver restart and holds no file open.
  */
 import {
   ARCHIVE_COUNTERS,
@@ -61,7 +62,7 @@ export class DriverObserver {
       this.#trends = new Trends();
       this.#clients = new Map();
     }
-    // The positions are read before the limits, so that a moving publisher never seems nearer to its limit than it is.
+    // Read the positions before the limits, so that an active publisher never appears closer to its limit than it is.
     const positions = readPublisherPositions(files, directory, this.#publications);
     const timeMs = clock.epochMs();
     const table = copyCounters(file, header);

@@ -13,7 +13,7 @@ export interface MetricReading {
 }
 
 export interface CountReading extends MetricReading {
-  /** The count's recent increase. This value resets to 0 after 30 s without a change. */
+  /** How much the count has increased recently. It resets to 0 once the count has not changed for 30 s. */
   readonly recent: number;
 }
 
@@ -32,7 +32,7 @@ export interface SubscriberState {
   readonly backlogBytes: number;
   /** How long the subscriber has had data available without reading any. */
   readonly stalledMs: number;
-  /** How long the subscriber's backlog has filled the receiver window. 0 unless it reads an image. */
+  /** How long the subscriber's backlog has filled the receiver window. Always 0 for IPC subscribers and spies. */
   readonly windowFullMs: number;
 }
 
@@ -57,18 +57,18 @@ export interface StreamState {
 export interface PublicationState extends StreamState {
   readonly client: ClientState;
   readonly limit: number;
-  /** Null for IPC. */
+  /** The state of the driver's sender for this publication. Null for IPC. */
   readonly sender: { readonly sent: MetricReading; readonly limit: number; readonly backPressure: CountReading } | null;
-  /** How long the publication's window has been full in every sample. */
+  /** How long the publication has been back pressured, meaning that its window was full in every sample. */
   readonly backPressuredMs: number;
-  /** How long the publisher has been stalled at its limit. */
+  /** How long the publisher has been at its publisher limit without advancing. */
   readonly blockedMs: number;
   readonly unconnectedMs: number;
 }
 
 export interface ImageState extends StreamState {
   readonly highWaterMark: number;
-  /** How long the same gap has been open. */
+  /** How long the image has been waiting for the same missing data. */
   readonly gapMs: number;
   readonly lostBytes: CountReading;
 }
@@ -121,13 +121,13 @@ export interface MemberState {
   readonly memberId: number | null;
   readonly role: string;
   readonly moduleState: string;
-  /** `CLOSED` outside of elections. */
+  /** The state of the member's election. `CLOSED` while no election is in progress. */
   readonly electionState: string;
   readonly electionMs: number;
   readonly elections: CountReading;
   readonly termId: number;
   readonly commit: MetricReading;
-  /** Null while the member records no log. */
+  /** The position up to which the member has appended to its log. Null while the member is not recording the log. */
   readonly appendPosition: number | null;
   /** How long the commit position has been stalled while appended entries were waiting to be committed. */
   readonly uncommittedMs: number;
@@ -139,7 +139,7 @@ export interface MemberState {
   readonly followers: readonly { readonly memberId: number; readonly lastContactMs: number }[];
   readonly snapshotCount: number;
   readonly sessions: readonly { readonly id: number; readonly description: string }[];
-  /** The named consumers with the highest lag, among those that read the typed service's topics and events. */
+  /** The consumers of the typed service's topics and events. Only those with the highest lag are included. */
   readonly consumers: readonly ConsumerState[];
   /** The largest topics. */
   readonly topics: readonly TopicState[];
@@ -156,7 +156,7 @@ export interface ConsumerState {
   readonly name: string;
   readonly lagMessages: number;
   readonly lagMs: number;
-  /** How long a message has been due. Intended waits, such as delays and retries, do not count. */
+  /** How long a message has been waiting for delivery. Scheduled delays and retry backoffs do not count. */
   readonly overdueMs: number;
   /** How long the consumer has had pending messages without completing any. */
   readonly idleMs: number;
@@ -164,14 +164,14 @@ export interface ConsumerState {
   readonly instanceCount: number;
   readonly retryingCount: number;
   readonly delayedCount: number;
-  /** Null for a consumer that is not shared. */
+  /** The number of dead letters. Null unless this is a shared consumer. */
   readonly deadLetterCount: number | null;
 }
 
 export interface DriverState {
   /** An id that is unique among the drivers that are shown together. It reveals nothing about the machine. */
   readonly id: string;
-  /** Empty for this machine. */
+  /** The name of the driver's machine. Empty for the local machine. */
   readonly machine: string;
   readonly directory: string;
   readonly status: 'running' | 'stopped' | 'unreadable';
@@ -197,7 +197,7 @@ export interface DriverState {
 export const SEVERITIES = ['critical', 'warning', 'notice'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
-/** A condition is reported only after it has lasted this long. Shorter ones are part of normal operation. */
+/** A condition is reported only after it has lasted this long. Shorter conditions occur in normal operation. */
 export const MIN_DURATION_MS = 2000;
 /** How long a one-off event, such as a logged error, is still reported after it happened. */
 export const RECENT_MS = 30_000;
@@ -210,14 +210,16 @@ export interface Diagnosis {
   readonly advice: string;
   /** The code of the underlying member problem or logged error, if any. */
   readonly reportedCode?: string | undefined;
-  /** Present if the finding is about one member, because several clusters can share a driver. */
+  /**
+   * The member's cluster id, if the finding is about one member. Needed because several clusters can share a driver.
+   */
   readonly clusterId?: number;
 }
 
 export interface Finding extends Diagnosis {
   readonly driverId: string;
-  /** Set if the finding concerns a single stream. */
+  /** The `key` of the `Flow` that the finding is about. Set only if it concerns a single stream. */
   readonly flowKey?: string;
-  /** The findings that this one explains, or that duplicate it. They have no symptoms of their own. */
+  /** The findings that this one explains, or that duplicate it. Symptoms are never nested further. */
   readonly symptoms?: readonly Finding[];
 }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The table "Diagnose performance problems" of docs/guides/operating/driver.md, as rules. */
+/**
+ * The diagnostic rules. They implement the table "Diagnose performance problems" in docs/guides/operating/driver.md.
+ */
 import { parseLargeDatagramsWarning } from '../channels/large-datagrams-warning.ts';
 import { fatalErrorOf, groupByCause, headlineOf, loggedErrorCode } from './causes.ts';
 import { diagnoseConsumer, groupIntoClusters, unreachableFollowers } from './clusters.ts';
@@ -51,7 +53,7 @@ export function explain(drivers: readonly DriverState[], flows: readonly Flow[] 
 // Diagnoses problems of a driver, or of an archive or a cluster member that uses it.
 
 /**
- * Less free memory than this gives a warning. The value is the log size of one IPC publication with the default term
+ * Less free shared memory than this causes a warning. It is the log size of one IPC publication with the default term
  * length.
  */
 const LOW_MEMORY_BYTES = 3 * 64 * 1024 ** 2;
@@ -60,7 +62,8 @@ const DISK_FULL_SOON_MS = 600_000;
 const LONG_ELECTION_MS = 30_000;
 
 /**
- * Errors that rank first within their severity, because a diverged member keeps serving unless a majority disagrees.
+ * These errors are listed first within their severity, because a diverged member keeps serving clients unless a
+ * majority disagrees with its state.
  */
 const DIVERGENCE_CODES = ['CLUSTER_DIVERGED', 'CLUSTER_VERSIONS_DIVERGED'];
 
@@ -71,13 +74,13 @@ const MEMBER_ADVICE: Readonly<Record<string, string>> = {
   QUORUM_UNREACHABLE:
     "Start the members in unreachableIds. If they are running, check this member's network in both directions.",
   CLUSTER_PEER_REJECTED:
-    'Fix the setting or the data volume on the member that differs from the others, and restart it.',
+    'Find the member whose settings or data volume differ from those of the other members. Fix it, and restart it.',
   ADDRESS_MISCONFIGURED: 'Fix the member list or /etc/hosts, and restart the member.',
   STORAGE_SPACE: 'Add disk space. Keep the other members running.',
   REPAIR_NEEDED: "The member repairs itself if it can reach the other members' archives. Keep them running.",
 };
 
-/** System counters that should not grow. The name of the counter is the code of the finding. */
+/** The system counters whose growth indicates a problem. Each counter's name is also the code of its finding. */
 const SYMPTOMS: Partial<Record<FindingCode, { readonly text: (count: number) => string; readonly advice: string }>> = {
   SHORT_SENDS: {
     text: (count) => `Sockets failed to send ${formatCount(count, 'datagram')}.`,
@@ -125,7 +128,7 @@ function* diagnoseDriver(driver: DriverState): Generator<Diagnosis> {
       advice: "Read the driver's error log. If the process exited, restart it.",
     };
   } else {
-    // A member reports the problems of its own archive.
+    // Skip the archive problems if the driver has a cluster member, because the member already reports them.
     for (const problem of driver.members.length === 0 ? driver.archiveProblems : []) {
       yield {
         code: 'ARCHIVE_STOPPED',
@@ -153,7 +156,7 @@ function* diagnoseRunning({ counters, agents, errors, freeBytes }: DriverState):
     yield {
       code: 'SLOW_CYCLE',
       severity: maxCycleNs >= 1e9 ? 'warning' : 'notice',
-      text: `The ${name} had ${formatCount(slowCycles.recent, 'slow duty cycle')}. Its longest so far took ${formatDuration(maxCycleNs / 1e6)}.`,
+      text: `The ${name} had ${formatCount(slowCycles.recent, 'slow duty cycle')}. Its longest duty cycle so far took ${formatDuration(maxCycleNs / 1e6)}.`,
       advice: 'This causes latency spikes. Run fewer spinning threads, or give this thread a dedicated CPU core.',
     };
   }
@@ -237,16 +240,18 @@ function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
  * leave a few replies unread until they need them.
  */
 const SMALL_BACKLOG_BYTES = 16 * 1024;
-/** Fewer NAKs than this give a notice instead of a warning, because any network loses an occasional packet. */
+/**
+ * With fewer NAKs than this, the finding is a notice and not a warning, because any network loses an occasional packet.
+ */
 const NAK_THRESHOLD = 10;
 const SLOW_ADVICE = 'Make the subscriber read faster. If missing messages is acceptable, subscribe with tether=false.';
 const POLL_ADVICE =
-  'Check that the subscriber is still polling. If missing messages is acceptable, subscribe with tether=false. If it is polling, a publisher may not have committed a buffer claim (tryClaim): the driver skips the claim after aeron.publication.unblock.timeout.';
+  'Check that the subscriber is still polling. If missing messages is acceptable, subscribe with tether=false. If the subscriber is polling, a publisher may not have committed a buffer claim (tryClaim): the driver skips the claim after aeron.publication.unblock.timeout.';
 
 function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<Diagnosis> {
   const dropDiagnosis = largeDatagramsDropped(flow, drivers);
   if (dropDiagnosis !== undefined) {
-    yield dropDiagnosis; // the other symptoms follow from it
+    yield dropDiagnosis; // all other findings for this stream would be symptoms of the drops
     return;
   }
   const { publication, source } = flow;
@@ -331,7 +336,7 @@ function windowFull(flow: Flow, reader: FlowReader): Diagnosis {
     code: 'RECEIVER_WINDOW_FULL',
     severity: 'warning',
     text: `${subscriberText(flow, reader)} ${formatThroughput(reader)}, and its ${formatBytes(backlogBytes)} of unread data fill the receiver window.`,
-    advice: `${unobservedNote}A sender waits for such a subscriber, except in a group with fc=max, where the subscriber may lose data. ${stalledMs >= MIN_DURATION_MS ? 'Check that the subscriber is still polling.' : SLOW_ADVICE}`,
+    advice: `${unobservedNote}The sender waits for this subscriber. The exception is a receiver group with fc=max, where the subscriber may lose data instead. ${stalledMs >= MIN_DURATION_MS ? 'Check that the subscriber is still polling.' : SLOW_ADVICE}`,
   };
 }
 
@@ -365,7 +370,7 @@ function blockedByFlowControl(flow: Flow): Diagnosis {
   return {
     code: 'SENDER_LIMITED',
     severity: 'warning',
-    text: `Stream ${streamId} is sent at ${formatBytes(rate)}/s, which is less than its publisher offers.`,
+    text: `Stream ${streamId} is sent at ${formatBytes(rate)}/s, which is slower than its publisher offers messages.`,
     advice: `${advice} Raise rcv-wnd and so-rcvbuf only if all subscribers keep up and the drivers have spare CPU.`,
   };
 }

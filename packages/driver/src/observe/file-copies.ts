@@ -6,8 +6,8 @@
 import { AeronError, AtomicBuffer, type Files, type OpenFile, withFields } from '@aeron/core/internal';
 
 /**
- * This many zeros in a row mark the end of a table's used part. The used part itself never contains that many zeros in
- * a row.
+ * This many consecutive zero bytes mark the end of the used part of a table, such as the counters or the error log. The
+ * used part never contains that many.
  */
 const PROBE_LENGTH = 1024;
 const INITIAL_READ_BYTES = 8 * PROBE_LENGTH;
@@ -24,14 +24,16 @@ export function withFile<T>(files: Files, path: string, read: (file: OpenFile) =
   }
 }
 
-/** Bytes beyond the end of the file read as zeros. */
+/** Reads a range of a file into a new buffer. Bytes beyond the end of the file read as zeros. */
 export function readFileRange(file: OpenFile, offset: number, length: number): AtomicBuffer {
   const bytes = new Uint8Array(length);
   file.read(offset, bytes, 0, length);
   return new AtomicBuffer(bytes);
 }
 
-/** Copies the used part of a table that fills from its start. Most of such a table is empty. */
+/**
+ * Copies only the used part of a table that fills from its start, such as the error log. Such a table is mostly empty.
+ */
 export function copyUsed(file: OpenFile, offset: number, maxLength: number): AtomicBuffer {
   let length = INITIAL_READ_BYTES;
   while (length < maxLength && readFileRange(file, offset + length - PROBE_LENGTH, PROBE_LENGTH).bytes.some(Boolean)) {

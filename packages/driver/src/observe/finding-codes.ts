@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/** The codes of findings. As in `WARNING_CODES`, each row is the condition under which its code may be reported. */
+/** The codes of diagnostic findings. As in `WARNING_CODES`, each value describes when its code is reported. */
 export const FINDING_CODES = {
   SUBSCRIBER_BLOCKING: 'A subscriber stopped reading, so its publisher cannot send.',
   SUBSCRIBER_SLOW: 'A subscriber reads so slowly that its publisher must wait.',
@@ -26,7 +26,7 @@ export const FINDING_CODES = {
   ERROR_LOGGED: 'A driver, an archive or a cluster member wrote an error to its error log.',
   MEMORY_LOW: 'A driver has less than 192 MiB of free shared memory.',
   DISK_LOW: "An archive's disk has less than 1 GiB free, or will be full within ten minutes at the current write rate.",
-  ARCHIVE_STOPPED: 'An archive outside a cluster has crashed, or one of its threads or its disk is hung.',
+  ARCHIVE_STOPPED: 'A standalone archive has crashed, or one of its threads or its disk is hung.',
   MEMBER_DISK_FULL: 'A cluster member has less free disk space than `aeron.cluster.storage.reserve.bytes`.',
   ELECTION: 'A cluster member is taking part in a leader election.',
   MEMBER_UNREACHABLE:
@@ -34,14 +34,14 @@ export const FINDING_CODES = {
   COMMIT_STALLED:
     'A cluster member has new log entries, but cannot commit them yet, because too few members have acknowledged storing them.',
   CONSUMER_STUCK:
-    'A consumer is stuck: either a message has waited 10 s for delivery and no instance of the consumer is running, or it has waited a minute and the consumer completes no messages. Only critical cluster problems rank above this finding.',
+    'A consumer is stuck: either a message has waited 10 s for delivery and no instance of the consumer is running, or it has waited a minute and the consumer completes no messages. Only critical cluster problems are listed before this finding.',
   CONSUMER_BEHIND:
     'A consumer is making progress, but a message has waited 5 minutes for delivery. Retry delays and scheduled delays do not count.',
   DEAD_LETTERS: 'A consumer has messages that failed permanently and became dead letters.',
   NOT_READY: 'A cluster member reports that it is not ready. The finding names the problem.',
   DRIVER_STOPPED: 'A driver has exited or is hung.',
   UNREADABLE: "The tool cannot read a driver's `cnc.dat`, because the file is missing or corrupt.",
-  VIEW_UNREACHABLE: 'The page receives no data from the `aeron-view` on another machine.',
+  VIEW_UNREACHABLE: 'The web page receives no data from the `aeron-view` on another machine.',
 };
 
 /** The code of a finding. */

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Joins each publication with its images in all known drivers, and finds the subscriber that back pressures it. */
+/**
+ * Matches each publication with its images in all observed drivers, and finds the subscriber that back pressures it.
+ */
 import type { DriverState, ImageState, PublicationState, StreamState, SubscriberState } from './driver-state.ts';
 import { channelParameter, formatCount } from './format.ts';
 
@@ -16,9 +18,9 @@ export interface FlowReader {
 /** One session of a stream, from its publisher to all its subscribers. */
 export interface Flow {
   readonly key: string;
-  /** The driver that holds `source`. */
+  /** The driver in which `source` was observed. */
   readonly driver: DriverState;
-  /** The publication, or the image if the publisher is on an unknown machine. */
+  /** The publication, or the image if the publisher's driver is not observed. */
   readonly source: StreamState;
   readonly publication: PublicationState | undefined;
   readonly images: ImageState[];
@@ -82,8 +84,8 @@ export function backlogOf({ source, publication, readers }: Flow): number {
 }
 
 /**
- * The subscriber that a back-pressured publisher waits for. Undefined if the publisher waits for the network or for an
- * unknown machine.
+ * The subscriber that a back-pressured publisher waits for. Undefined if the cause is the network or a driver that is
+ * not observed.
  */
 export function bottleneckOf({ driver: senderDriver, publication, readers }: Flow): FlowReader | undefined {
   if (publication === undefined || publication.backPressuredMs === 0) {
@@ -100,14 +102,17 @@ export function bottleneckOf({ driver: senderDriver, publication, readers }: Flo
     const isComparable = driver === senderDriver || sender.sent.rate === 0;
     return isComparable ? backlogBytes >= (sender.limit - consumed.value) / 2 : windowFullMs > 0;
   });
-  // Prefer tethered subscribers. An untethered one that was left behind has the lowest position, but blocks nothing.
+  // Prefer tethered subscribers. An untethered subscriber that fell behind has the lowest position, but blocks nothing.
   return slowReaders.sort(
     ({ subscriber: a }, { subscriber: b }) =>
       Number(b.isTethered) - Number(a.isTethered) || a.consumed.value - b.consumed.value,
   )[0];
 }
 
-/** Describes which ends of the streams are on drivers that were not observed. Undefined if all ends were seen. */
+/**
+ * Describes how many streams have their publisher or receivers on a driver that is not observed. Undefined if there are
+ * none.
+ */
 export function describeUnobservedEnds(flows: readonly Flow[]): string | undefined {
   const unobserved = {
     publishers: flows.filter(({ publication }) => publication === undefined),

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds the agents that hang. Such an agent can't report that itself, and its other counters still look fine. */
+/**
+ * Detects hung agents from their heartbeats. A hung agent can't report the problem, and its other counters look normal.
+ */
 import type { AtomicBuffer, CountersReader } from '@aeron/core';
 import { readCounters } from '@aeron/core/internal';
 
@@ -26,13 +28,16 @@ export function stuckAgents(
   return findStuckAgents(heartbeats, nowMs);
 }
 
-/** Same as `stuckAgents`. @param heartbeats the name of each agent, and its last heartbeat as epoch time. */
+/**
+ * Like `stuckAgents`, for heartbeats that were already read. @param heartbeats each agent's name and last heartbeat, in
+ * Unix ms.
+ */
 export function findStuckAgents(
   heartbeats: readonly (readonly [string | undefined, number])[],
   nowMs: number,
 ): string[] {
-  // The counter of a killed agent remains for some seconds next to the counter of the restarted agent, so only the
-  // newest heartbeat counts.
+  // After a restart, the killed agent's counter remains for a few seconds next to the new one, so use only the newest
+  // heartbeat.
   const newest = new Map(heartbeats.toSorted(([, a], [, b]) => a - b));
   return [...newest]
     .filter(([, timeMs]) => timeMs > 0 && nowMs - timeMs > STUCK_MS)

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds the drivers of this machine, with their archives and cluster members, and samples them. It only reads. */
+/**
+ * Finds the drivers of this machine, with their archives and cluster members, and samples them. It never writes to
+ * their files.
+ */
 import { cncFilePath } from '@aeron/codecs/internal';
 import { type Files, NS_PER_MS } from '@aeron/core/internal';
 import { DriverObserver } from './driver-observer.ts';
@@ -20,8 +23,8 @@ export class MachineObserver {
   readonly #roots: readonly string[];
   readonly #observers = new Map<string, DriverObserver>();
   /**
-   * The Aeron files that processes had mapped. A file stays in the list as long as it exists, so that the error log of
-   * a crashed server stays visible.
+   * The Aeron files that the process scans found memory-mapped. A file stays in the list as long as it exists, so that
+   * the error log of a crashed server stays visible.
    */
   #mappedFiles: string[] = [];
   #nextSearch = { sample: 0, timeMs: Number.NEGATIVE_INFINITY };
@@ -133,7 +136,7 @@ const AERON_FILE = /\/(cnc|archive-mark|cluster-mark|cluster-mark-service-\d+)\.
 const SEARCH_DEPTH = 3;
 const SEARCHED_NAMES_MAX = 2000;
 
-/** The files that any process has mapped, wherever they are. Finds nothing without `/proc`. */
+/** Finds the Aeron files that any process has memory-mapped, in any directory. Finds nothing without `/proc`. */
 function findMappedFiles(files: Files): string[] {
   const decoder = new TextDecoder();
   return listDirectory(files, '/proc')
@@ -157,7 +160,7 @@ function defaultCncFiles({ files, host }: ObserverPlatform): string[] {
   ].map(cncFilePath);
 }
 
-/** Searches a directory and a few levels below it. */
+/** Finds the Aeron files in a directory and its subdirectories, down to `SEARCH_DEPTH` levels. */
 function findFilesBelow(files: Files, root: string): string[] {
   const found: string[] = [];
   let directories = [root];

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Assembles archives from their counters and catalogs. */
+/** Reads the state of archives from their counters and catalog files. */
 
 import { ARCHIVE_COUNTERS, RECORDING_KEY, readArchiveId, readRecordingCounterKey } from '@aeron/codecs/internal';
 import {
@@ -46,8 +46,7 @@ export function readArchives(
         directory === undefined
           ? undefined
           : ifReadable(() => withFile(files, `${directory}/archive.catalog`, readCatalog));
-      // A mark file can be on another disk than its archive, so use the mark file's directory only if the catalog is
-      // there too.
+      // A mark file can be on a different disk from its archive, so use its directory only if the catalog is there too.
       const archiveDir = catalog === undefined ? undefined : directory;
       const active = activeRecordings(sample, archiveId, catalog);
       const activeIds = new Set(active.map((recording) => recording.id));
@@ -75,7 +74,7 @@ export function readArchives(
     });
 }
 
-/** Finds the archives that crashed or hang. They cannot report that themselves. */
+/** Finds the archives that have crashed or are hung, because they can't report that themselves. */
 export function readArchiveProblems({ table, markFiles, timeMs }: DriverSample): string[] {
   const ids = new Set(table.of(ARCHIVE_COUNTERS.CONTROL_SESSIONS).map(({ key }) => String(readArchiveId(key))));
   // The driver frees the counters of a crashed archive, so only the mark file remains.
@@ -90,7 +89,7 @@ export function readArchiveProblems({ table, markFiles, timeMs }: DriverSample):
   return [...crashed, ...findStuckAgents(heartbeats, timeMs)].slice(0, SERVERS_MAX);
 }
 
-/** Adds up readings. It is used for an archive that has no counters for its totals. */
+/** Adds up readings. This is the fallback for an archive that has no counters for its total bytes written and read. */
 function sumReadings(parts: readonly (MetricReading | null)[]): MetricReading {
   const sum = (field: keyof MetricReading) => parts.reduce((total, part) => total + (part?.[field] ?? 0), 0);
   return { value: sum('value'), rate: sum('rate') };

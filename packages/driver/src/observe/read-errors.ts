@@ -7,9 +7,12 @@ export const ERROR_LOG_LENGTH_MAX = 4 * 1024 * 1024;
 const LATEST_ERRORS = 50;
 const ERROR_TEXT_LENGTH = 4000;
 
-/** Advice by error message. The first match is used. The patterns cover this implementation and Java Aeron. */
+/** Maps error message patterns to advice. The first match is used. The patterns also cover Java Aeron's messages. */
 const ADVICE: readonly (readonly [RegExp, string])[] = [
-  [/^(?=.*\[SECURITY\]).*aeron\.security\.\w+\.file=/m, 'Fix the file. The driver reloads it every second.'],
+  [
+    /^(?=.*\[SECURITY\]).*aeron\.security\.\w+\.file=/m,
+    'Fix the file that the error names. The driver reloads it every second.',
+  ],
   [/\[SECURITY_(NO_RESPONSE|SEND_FAILED)\]/, 'Check that the peer is running and reachable. Then read its error log.'],
   [
     /\[SECURITY\w*\]/,

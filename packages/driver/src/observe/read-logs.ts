@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads stream details that the counters do not provide from the log's metadata. */
+/** Reads stream details from the metadata of log buffers, because the counters do not include them. */
 import {
   IMAGES_DIRECTORY,
   LOG_METADATA_BLOCK_LENGTH,
@@ -14,10 +14,10 @@ import type { AtomicBuffer, Files } from '@aeron/core/internal';
 import type { PublicationState } from './driver-state.ts';
 import { ifReadable, readFileRange, withFile } from './file-copies.ts';
 
-/** Each log costs a few system calls in each sample, so only the busiest publications are read. */
+/** Reading a log buffer costs a few system calls per sample, so only this many of the busiest publications are read. */
 const PUBLICATIONS_MAX = 128;
 
-/** A length is 0 if the driver does not store it. */
+/** The lengths in an image's log metadata. A length is 0 if the driver does not store it there. */
 export interface ImageLengths {
   readonly receiverWindowLength: number;
   readonly termLength: number;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads the mark file of an archive, a consensus module or a service container. A mark file names the server's driver,
- * and holds the server's error log.
+ * Reads the mark file of an archive, a consensus module or a service container. The file contains that server's driver
+ * directory and error log.
  */
 
 import { wrapMarkHeader } from '@aeron/codecs/internal';
@@ -19,7 +19,7 @@ export interface MarkFileInfo {
   readonly driverDirectory: string;
   readonly errors: readonly LoggedError[];
   readonly archiveId?: string;
-  /** The archive's last heartbeat as epoch time. Not positive after a graceful shutdown. */
+  /** The Unix time of the archive's last heartbeat. Zero or negative after a graceful shutdown. */
   readonly activityTimestampMs?: number;
   readonly member?: { readonly clusterId: number; readonly memberId: number };
 }

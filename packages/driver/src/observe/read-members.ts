@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Assembles cluster members from their counters. */
+/** Derives the state of cluster members from their counters. */
 
 import {
   ARCHIVE_COUNTERS,
@@ -84,8 +84,8 @@ export function readMembers(sample: DriverSample, streams: Streams): MemberState
 }
 
 function readTopics({ table, trends }: DriverSample, clusterId: number): Pick<MemberState, 'topics' | 'consumers'> {
-  // Several clusters can share a driver. The metrics of this cluster are those that belong to the same client as the
-  // counters of its services.
+  // Several clusters can share a driver. A metric belongs to this cluster if the Aeron client that owns the metric also
+  // owns the cycle time counter of one of this cluster's services.
   const services = table.of(CLUSTER_COUNTERS.CONTAINER_MAX_CYCLE_TIME).filter((each) => each.keyInt32(0) === clusterId);
   const owners = new Set(services.map(({ ownerId }) => ownerId));
   const metrics = table.of(SERVICE_METRIC).filter(({ ownerId }) => owners.has(ownerId));
@@ -99,7 +99,7 @@ function readTopics({ table, trends }: DriverSample, clusterId: number): Pick<Me
     const [, labels, topic = '', name = ''] = LAG_LABEL.exec(label) ?? [];
     const metric = (measure: string): number | undefined => values.get(`consumer_${measure}${labels}`);
     const instanceCount = metric('instances');
-    // Skip a new consumer whose counters are not all there yet. They appear one by one.
+    // The counters of a new consumer are allocated one by one. Skip the consumer until they all exist.
     if (labels === undefined || instanceCount === undefined) {
       return [];
     }
@@ -135,8 +135,8 @@ function memberIdOf({ markFiles: marks, clients }: DriverSample, clusterId: numb
  * consensus module publishes or reads.
  */
 function appendPositionOf({ table }: DriverSample, { publications, images }: Streams, clientId: number): number | null {
-  // Java Aeron 1.47 does not report a publication's owner. If the driver has only one member, assume that this member
-  // is the owner.
+  // Java Aeron 1.47 does not report a publication's owner. If only one cluster member uses the driver, assume that this
+  // member is the owner.
   const isOnlyMember = table.of(CLUSTER_COUNTERS.CONSENSUS_MODULE_STATE).length === 1;
   const moduleStreams = [
     ...publications.filter(({ client }) => client.id === clientId || (client.id === 0 && isOnlyMember)),

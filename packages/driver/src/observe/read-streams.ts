@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Assembles publications and images from their counters. */
+/** Derives the state of publications and images from their counters. */
 import {
   DRIVER_COUNTERS,
   STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET,
@@ -16,14 +16,15 @@ import type { ImageLengths } from './read-logs.ts';
 import type { DriverSample } from './sample.ts';
 
 /**
- * The window of an active stream counts as full if at most this fraction of it is free. The publisher limit advances in
- * steps, which over UDP exceed 1/4 of the window, so even a back-pressured publisher briefly has that much free space.
+ * An active publication counts as back-pressured if at most this fraction of its window is free. The fraction is not 0
+ * because the publisher limit advances in steps. Over UDP a step exceeds 1/4 of the window, so even a back-pressured
+ * publisher briefly has that much free space.
  */
 const MOVING_WINDOW_SLACK = 0.4;
-/** Assumed if the driver does not store the receiver window in the log, as before Aeron 1.47. */
+/** The window length to assume if the log metadata has none, as with drivers older than Aeron 1.47. */
 const DEFAULT_RECEIVER_WINDOW_LENGTH = 128 * 1024;
 
-/** Reads the state of all publications. @param positions the exact positions of some of them, by registration id. */
+/** Reads the state of all publications. @param positions exact publisher positions by registration id, where known. */
 export function readPublications(sample: DriverSample, positions: ReadonlyMap<number, number>): PublicationState[] {
   const { trends, clients } = sample;
   const limits = byRegistration(sample, DRIVER_COUNTERS.PUBLISHER_LIMIT);
@@ -37,7 +38,7 @@ export function readPublications(sample: DriverSample, positions: ReadonlyMap<nu
     const readers = subscribers.get(id) ?? [];
     const sender = senders.get(id);
     const consumers = sender === undefined ? readers : [sender, ...readers];
-    // The driver copies the publisher's position only periodically, so consumers can seem to be ahead of the publisher.
+    // The driver updates the publisher's position counter only periodically, so consumers can seem to be ahead of it.
     const published = consumers.reduce(
       (max, { value }) => Math.max(max, value),
       Math.max(counter.value, positions.get(id) ?? 0),
@@ -114,7 +115,7 @@ export function readImages(
   });
 }
 
-/** Takes the channel from a counter's label, which fits more of the channel than the counter's key. */
+/** Reads the channel from a counter's label, because the counter's key has less room and may truncate the channel. */
 export function channelFromLabel(label: string): string {
   return /aeron(?:-spy)?:\S*/.exec(label)?.[0] ?? '';
 }
@@ -148,8 +149,8 @@ function readSubscriber(
   const id = counter.keyInt64(STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET);
   const { value } = counter;
   const consumed = trends.reading(`consumed ${sourceId} ${id}`, value);
-  // The backlog at which the window counts as full. The sender sees progress in steps, and so never quite fills the
-  // window.
+  // The backlog at which the window counts as full. It is less than the window, because the sender learns of the
+  // subscriber's progress only in steps, and so never quite fills the window.
   const fullLength = window && Math.max(window.length / 2, consumed.rate > 0 ? 0 : window.length - window.mtuLength);
   return {
     id,
@@ -177,7 +178,7 @@ function streamIdentityOf(counter: CopiedCounter): Pick<ImageState, 'streamId' |
   };
 }
 
-/** Indexes counters by registration id. @param labelStart selects among counters that share a type id. */
+/** Indexes counters by registration id. @param labelStart only counters whose label has this prefix are included. */
 function byRegistration({ table }: DriverSample, type: CounterType, labelStart = ''): Map<number, CopiedCounter> {
   return new Map(
     table

@@ -9,8 +9,8 @@ import type { MarkFileInfo } from './read-mark-files.ts';
 import type { Trends } from './trends.ts';
 
 /**
- * The maximum number of archives, and of members, to read from one driver. Each costs a scan of other counters, so the
- * limit protects against a corrupt file that lists thousands.
+ * The maximum number of archives to read from one driver, and the maximum number of members. Reading each one scans
+ * other counters, so the limit protects against a corrupt CnC file that lists thousands.
  */
 export const SERVERS_MAX = 32;
 
@@ -20,6 +20,6 @@ export interface DriverSample {
   readonly timeMs: number;
   readonly trends: Trends;
   readonly clients: Clients;
-  /** Mark files that name this driver. */
+  /** The mark files of the servers that use this driver. */
   readonly markFiles: readonly MarkFileInfo[];
 }

@@ -5,7 +5,7 @@ import { channelParameter } from './format.ts';
 
 /**
  * The default stream ids of a cluster. Applications may use the same ids, so these ids identify a cluster stream only
- * if one end is a member.
+ * if the publisher or a subscriber is a cluster member.
  */
 export const CLUSTER_STREAMS: Readonly<Record<number, string>> = {
   100: 'Cluster log',
@@ -19,15 +19,16 @@ export const CLUSTER_STREAMS: Readonly<Record<number, string>> = {
   108: 'Consensus',
 };
 /**
- * The cluster streams that a service uses without the consensus module. Its other streams belong to the application.
+ * The ids of the cluster streams that a service uses without the consensus module. Any other stream of the service is
+ * treated as an application stream.
  */
 const SERVICE_STREAM_IDS = [102, 103, 106];
 const ARCHIVE_REQUEST_STREAM_ID = 10;
 const RECORDING_EVENTS_STREAM_ID = 30;
-/** A client that shares its driver picks a random egress stream id starting at this value. */
+/** A cluster client that shares a driver with other clients picks a random egress stream id of at least this value. */
 const FIRST_RANDOM_STREAM_ID = 2 ** 30;
 
-// The client names of the servers, in this implementation and in Java Aeron.
+// Patterns for the Aeron client names that the servers use, both in this implementation and in Java Aeron.
 const MODULE_NAME_PATTERN = /^(consensus-module|cluster-backup)\b/;
 const SERVICE_NAME_PATTERN = /^clustered-service\b/;
 const ARCHIVE_NAME_PATTERN = /^archive($| archiveId=)/;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps the values of one sample until the next sample, to derive rates and durations. A key that a sample does not use
- * is discarded.
+ * Keeps the values of one sample until the next sample, to derive rates and durations. Values are stored by key, and a
+ * key that is missing from a sample is discarded.
  */
 import type { CountReading, MetricReading } from './driver-state.ts';
 import { RECENT_MS } from './driver-state.ts';

@@ -58,7 +58,7 @@ export class ControlFrames {
     }
   }
 
-  /** The error frame that tells a sender why its stream is not received. */
+  /** Builds the error frame that tells a sender why this receiver rejected its stream. */
   rejection(sessionId: number, streamId: number, reason: string): ErrorFlyweight {
     const message = reason.slice(0, ERROR_FRAME_MAX_MESSAGE_LENGTH);
     const frameLength = ErrorFlyweight.computeLength(message.length);

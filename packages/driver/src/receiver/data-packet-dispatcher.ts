@@ -23,7 +23,7 @@ import type { ReceivedDatagram } from './received-datagram.ts';
 import { type DispatchedImage, SESSION_ACTIONS } from './session-states.ts';
 import { StreamInterest } from './stream-interest.ts';
 
-/** Time after which a SETUP that did not arrive is requested again. */
+/** How long to wait for a requested SETUP frame before requesting it again. */
 const PENDING_SETUP_TIMEOUT_NS = 1_000_000_000;
 /**
  * Maximum number of concurrent image creations per stream and peer. Further SETUPs are ignored; senders resend them.
@@ -35,7 +35,7 @@ export const MAX_CREATIONS_IN_PROGRESS = 128;
  */
 const MAX_CREATIONS_OF_ALL_PEERS = 2 * MAX_CREATIONS_IN_PROGRESS;
 
-/** Minimum interval between two session limit errors of a stream, because SETUPs may arrive in a flood. */
+/** Minimum interval between two "exceeded session limit" errors for a stream, in case of a flood of SETUP frames. */
 const SESSION_LIMIT_ERROR_INTERVAL_NS = 10_000_000;
 
 export type Image = DispatchedImage<ReceivedDatagram>;
@@ -52,7 +52,7 @@ export interface DispatcherDependencies {
   elicitSetup(datagram: ReceivedDatagram, streamId: number, sessionId: number): void;
   /** Requests an image from the conductor. @returns false if the queue to the conductor is full. */
   createImage(datagram: ReceivedDatagram, setup: SetupFlyweight): boolean;
-  /** Returns a round-trip measurement to the publication that initiated it. */
+  /** Sends the reply to a publication's request for a round-trip measurement. */
   replyToRttMeasurement(datagram: ReceivedDatagram): void;
 }
 
@@ -68,8 +68,8 @@ export class DataPacketDispatcher {
   readonly #streamSessionLimit: number;
   readonly #interests: Map<number, StreamInterest<Image>>;
   /**
-   * The sessions that wait for a SETUP, oldest first. An entry is obsolete unless its session is still pending with the
-   * same deadline.
+   * The sessions that wait for a SETUP frame, oldest first. An entry is ignored if its session has since changed state
+   * or has a new deadline.
    */
   readonly #pendingSetups: PendingSetup[];
 
@@ -87,7 +87,7 @@ export class DataPacketDispatcher {
   }
 
   /**
-   * Whether a subscribed stream has no image.
+   * Whether at least one subscribed stream has no image.
    *
    * @cold
    */
@@ -114,7 +114,7 @@ export class DataPacketDispatcher {
   }
 
   /**
-   * Removes the interest of a subscription, and deactivates images without any other interest.
+   * Unregisters a subscription, and deactivates the images that no other subscription wants.
    *
    * @throws AeronError if there was no interest in the stream.
    * @cold
@@ -175,7 +175,7 @@ export class DataPacketDispatcher {
     image.deactivate();
   }
 
-  /** Returns the peer that sent the SETUP for an image that is still being created. */
+  /** Returns the identity of the peer that sent the SETUP, if the session's image is still being created. */
   requesterOf(streamId: number, sessionId: number): string | undefined {
     const session = this.#interests.get(streamId)?.sessions.get(sessionId);
     return session?.state === 'INIT_IN_PROGRESS' ? session.identity : undefined;
@@ -205,7 +205,10 @@ export class DataPacketDispatcher {
     }
   }
 
-  /** Inserts several consecutive datagrams as one packet. @returns false if the caller must pass them one by one. */
+  /**
+   * Inserts several consecutive datagrams as one packet. @returns false if the caller must pass each datagram
+   * separately.
+   */
   onBatch(datagram: ReceivedDatagram): boolean {
     const { buffer, offset } = datagram;
     const interest = this.#interests.get(buffer.view.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET, true));
@@ -219,7 +222,7 @@ export class DataPacketDispatcher {
 
   /**
    * Handles a SETUP. @throws AeronError INSUFFICIENT_CAPACITY if the stream has reached its session limit. As in Java
-   * Aeron, this also applies to a SETUP of an existing image.
+   * Aeron, it throws even if the session already has an image.
    * @cold
    */
   onSetup(datagram: ReceivedDatagram, setup: SetupFlyweight): void {

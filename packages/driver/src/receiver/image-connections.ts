@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The connections of an image: the transports that carry its stream, each with its control address. A plain channel has
- * one. A multi-destination subscription has one for each destination that has carried the stream. Runs in the receiver.
+ * The connections of an image. A connection is a transport (socket) that carries the image's stream, plus the address
+ * to which feedback is sent. An ordinary channel has one connection. A multi-destination subscription has one for each
+ * destination that has carried the stream. Runs in the receiver.
  *
  * @hot
  */
 import type { Identity } from '@aeron/codecs/internal';
 import type { CycleTime, SocketAddress } from '@aeron/core/internal';
 
-/** A time before any other. */
+/** The timestamp of an event that has never happened. It is earlier than any real time. */
 const NEVER_NS = -Number.MAX_SAFE_INTEGER;
 
-/** How long a sender's address must be inactive before the image follows the sender to a new address. */
+/** How long frames must arrive only from a new sender address before the image switches to that address. */
 const SENDER_TIMEOUT_NS = 1_000_000_000;
 
 /** The transports of an endpoint, by index. */
@@ -54,7 +55,8 @@ export class ImageConnection {
   }
 
   /**
-   * Detects that the sender has a new address. Called for a heartbeat, a SETUP or data within the window.
+   * Detects that the sender has a new address. Call this for a heartbeat, a SETUP frame, or data within the receiver
+   * window.
    *
    * If such frames come from another address for some time, and nothing comes from the control address, then the sender
    * has moved, or a router in between has changed the sender's address. Feedback then goes to the new address. While
@@ -114,7 +116,7 @@ export class ImageConnections {
     return connection;
   }
 
-  /** Called when the destination was removed. */
+  /** Removes the connection of a destination that was removed from the subscription. */
   remove(transportIndex: number): void {
     if (transportIndex < this.#connections.length) {
       this.#connections[transportIndex] = undefined;
@@ -122,8 +124,8 @@ export class ImageConnections {
   }
 
   /**
-   * Whether the stream has ended on every transport. The result is false while any transport has not carried the stream
-   * yet, because data may still arrive there.
+   * Whether the stream has ended on every transport. A transport that has not carried the stream yet counts as not
+   * ended, because data may still arrive on it.
    */
   areAllEos(transports: TransportSlots): boolean {
     const count = Math.max(this.#connections.length, transports.transportCount);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Sends the control frames of an image: status messages, NAKs, round-trip measurements, response setups and rejections.
- * The conductor's half writes their content into the image state. This class decides when to send them. Runs in the
+ * The conductor writes their content into the shared image state, and this class decides when to send them. Runs in the
  * receiver.
  *
  * @hot
@@ -27,8 +27,8 @@ const PAST_DEADLINE_NS = -1;
 /** The interval between probes: round-trip measurements that verify that the sender's address is not forged. */
 const PROBE_INTERVAL_NS = 200_000_000;
 /**
- * While status messages do not change, the interval between them keeps doubling. The interval's upper limit is this
- * time multiplied by the driver's image count. See docs/internals/transport.md#loss-and-flow-control.
+ * While an image's status messages do not change, the interval between them keeps doubling, up to this time multiplied
+ * by the number of images in the driver. See docs/internals/transport.md#loss-and-flow-control.
  */
 const SM_INTERVAL_PER_STREAM_NS = 2_000_000;
 const MAX_SM_INTERVAL_NS = 1_000_000_000;
@@ -45,7 +45,7 @@ export class ImageFeedback {
   lastSmPosition = 0;
   /** Packets that end beyond this position do not fit into the log. It is `lastSmPosition` plus half a term. */
   overRunThreshold = 0;
-  /** Window in the last status message. */
+  /** The receiver window length in the last status message. */
   lastWindowLength = 0;
   /** The next status message is due after this time. */
   smDeadlineNs = 0;
@@ -55,7 +55,7 @@ export class ImageFeedback {
   readonly #job: Job;
   readonly #startPosition: number = 0;
   #lastSmChange: number;
-  /** How many times the last status message has been repeated. */
+  /** How many times in a row the same status message has been resent. Capped at `MAX_BACKOFF_DOUBLINGS`. */
   #repeatCount = 0;
   #lastLossChange: number;
   #lastRttRequest: number;
@@ -66,8 +66,8 @@ export class ImageFeedback {
    */
   #probeTimestampNs = Number.NaN;
   /**
-   * The timestamp in the previous request. A reply with this timestamp is accepted too, because a round trip can exceed
-   * the probe interval.
+   * The timestamp in the request before the last one. A reply with this timestamp is accepted too, because a round trip
+   * can exceed the probe interval.
    */
   #earlierProbeTimestampNs = Number.NaN;
   #isSmEnabled: boolean;
@@ -126,8 +126,7 @@ export class ImageFeedback {
   }
 
   /**
-   * Sends the feedback that is due. @param hasChanged whether the conductor changed the image state. @returns work
-   * count.
+   * Sends any pending feedback. @param hasChanged whether the conductor changed the image state. @returns work count.
    */
   work(now: CycleTime, hasChanged: boolean): number {
     const isStatusMessageDue = this.#isSmEnabled && this.smDeadlineNs - now.ns < 0;
@@ -138,9 +137,9 @@ export class ImageFeedback {
   }
 
   /**
-   * Sends a receipt: a status message whose position covers all received data, whether or not it was consumed. The
-   * window ends at the same position as in the last status message, so flow control is unaffected. Only this
-   * implementation's senders request receipts: see sender/receipt-round.ts.
+   * Sends a receipt: a status message whose position covers all received data, whether or not it was consumed. Its
+   * receiver window ends at the same position as that of the last status message, so flow control is unaffected. Only
+   * this implementation's senders request receipts: see sender/receipt-round.ts.
    *
    * @cold
    */
@@ -168,7 +167,7 @@ export class ImageFeedback {
     this.sendReceipt();
   }
 
-  /** Passes the reply to a round-trip measurement to congestion control, unless its times are implausible. */
+  /** Passes the measured round-trip time to congestion control, unless the reply's timestamps are implausible. */
   onRttMeasurement({ buffer, offset }: ReceivedDatagram): void {
     const { receiver, state } = this.#dependencies;
     const echoTimestampNs = buffer.getInt64Unaligned(offset + RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET);
@@ -371,12 +370,12 @@ export class ImageFeedback {
 // address. Runs in the receiver.
 
 const { perPeer: FEEDBACK_RATIO } = LIMITS.FEEDBACK;
-/** NAKs may use only a part of the bytes allowed for an unverified address, so that some remain for status messages. */
+/** NAKs get a lower byte limit than other feedback to an unverified address, to leave room for status messages. */
 const NAK_RATIO = FEEDBACK_RATIO - 1;
 
 class ReplyCredit {
   receivedLength = 0;
-  /** Whether the address has proved that it receives this driver's frames. */
+  /** Whether the sender has proved that it receives the frames that this driver sends to its address. */
   hasResponded = false;
   #sentLength = 0;
 

@@ -39,7 +39,7 @@ export class ImageWriter {
   }
 
   /**
-   * Inserts the frames of a validated packet that overlap no existing data.
+   * Inserts the frames of a validated packet, and skips those that overlap existing data.
    *
    * @param termBytes the number of term bytes that the packet covers, including padding that is not transmitted.
    */

@@ -20,11 +20,13 @@ export const MAX_GAP_COUNT = 4096;
 const INITIAL_GAP_COUNT = 8;
 const NO_GAPS = new Float64Array(0);
 
-/** Positions are passed in cells, because passing a number of that size to a function can allocate. */
+/**
+ * Positions are passed in `Int64Cell` objects, because V8 may allocate when a large number is passed as an argument.
+ */
 export class MissingRanges {
   /** Everything from this position on is missing. */
   #end = 0;
-  /** The start and the end of each gap below `#end`, in stream order. Gaps are never empty and never touch. */
+  /** The start and the end of each gap below `#end`, in stream order. Gaps are never empty or adjacent. */
   #bounds = NO_GAPS;
   #count = 0;
 
@@ -32,7 +34,7 @@ export class MissingRanges {
     this.#end = joinPosition;
   }
 
-  /** Like `tryFill`, but only for a range that directly follows everything that was written. */
+  /** Like `tryFill`, but succeeds only if the range starts exactly at the end of the written data. */
   tryAppend(position: Int64Cell, length: number): boolean {
     if (position.value !== this.#end) {
       return false;
@@ -87,7 +89,9 @@ export class MissingRanges {
     return end > this.#end || (index < this.#count && (this.#bounds[2 * index] as number) < end);
   }
 
-  /** Drops the gaps that the subscribers have skipped. Nothing fills them, so they would pile up. */
+  /**
+   * Drops the gaps below `position`, which the subscribers have skipped. They are never filled, and would accumulate.
+   */
   discardBelow(position: Int64Cell): void {
     this.#end = Math.max(this.#end, position.value);
     if (this.#count > 0 && (this.#bounds[0] as number) < position.value) {
@@ -110,7 +114,9 @@ export class MissingRanges {
     return low;
   }
 
-  /** Moves the gaps from `index` on up by one slot. The slot at `index` keeps its values. */
+  /**
+   * Makes room for a new gap: shifts the gaps at `index` and above by one slot. The slot at `index` keeps its values.
+   */
   #tryInsertGap(index: number): boolean {
     if (this.#count === MAX_GAP_COUNT) {
       return false;

@@ -80,7 +80,7 @@ export function packetTermLength(buffer: AtomicBuffer, offset: number, length: n
       view.setInt32(frameOffset + DATA_HEADER_STREAM_ID_OFFSET, streamId, true);
       view.setInt32(frameOffset + DATA_HEADER_TERM_ID_OFFSET, termId, true);
     }
-    covered += (frameLength + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT; // `alignFrame`, without a call for each frame
+    covered += (frameLength + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT; // `alignFrame`, inlined to save a call per frame
   } while (covered < length);
   return covered === length || type === FrameType.PAD ? covered : INVALID_PACKET;
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps network paths open, so that senders can reach the subscriptions that have a `path-id`. To do so, the receiver
- * periodically sends a probe to each target of those subscriptions. The sender's half is sender/reply-paths.ts. Runs in
- * the receiver. See ADR 276.
+ * Keeps network paths open through NAT and firewalls, so that senders can reach the subscriptions that have a
+ * `path-id`. To do so, the receiver periodically sends a probe to each target of those subscriptions. The sender's side
+ * is in sender/reply-paths.ts. Runs in the receiver. See ADR 276.
  */
 import type { CycleTime, SocketAddress } from '@aeron/core/internal';
 import { isSameSocketAddress } from '../channels/ip-addresses.ts';
@@ -17,7 +17,7 @@ import type { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 const STARTUP_RATE_FACTOR = 5;
 const TICK_NS = PATH_PROBE_INTERVAL_NS / STARTUP_RATE_FACTOR;
 
-/** A host to which probes are sent. All subscriptions with this target share the lookups of its name. */
+/** A host to which probes are sent. Its name is resolved once for all subscriptions that probe it. */
 interface Target {
   readonly name: string;
   /** The endpoints that probe this target, each with the time of its last probe. */
@@ -84,8 +84,8 @@ export class PathKeepalive {
   }
 
   /**
-   * Sends a probe and starts a name lookup, if they are due. The name is looked up periodically, because probes get no
-   * response, so nothing else reveals that the target's address has changed.
+   * Sends a probe and starts a name lookup, each only if its interval has elapsed. Lookups are periodic because probes
+   * get no response, so only a lookup can reveal that the target's address has changed.
    */
   #probeIfDue(target: Target, endpoint: ReceiveChannelEndpoint, nowNs: number): void {
     const { name, address, endpoints } = target;

@@ -40,18 +40,15 @@ import { type OpenEndpointCommand, type ReceiveTransport, sendError, TransportTa
 import { ReceivedDatagram } from './received-datagram.ts';
 import { type ReceiverDependencies, ReceiverStage } from './receiver-dependencies.ts';
 
-/**
- * The minimum read budget per socket and duty cycle, in bytes. If the receive buffer is larger, the budget is the
- * buffer's size.
- */
+/** The maximum bytes read per socket and duty cycle is this value or the receive buffer size, whichever is larger. */
 const MIN_LENGTH_PER_POLL = 128 * 1024;
 /**
- * How much a rejected stream counts against a peer's quota of new streams. The cost is high because each resent SETUP
- * involves the conductor.
+ * A rejected stream counts as this many streams against the peer's quota of new streams. The cost is high because the
+ * conductor has to process each resent SETUP.
  */
 const REJECTED_STREAM_COST = 8;
 
-/** One of the frames of `ControlFrames`. */
+/** The location of one outgoing frame in the buffer of `ControlFrames`. */
 export interface Frame {
   readonly offset: number;
   readonly frameLength: number;
@@ -98,7 +95,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     this.#rtt = new RttMeasurementFlyweight();
   }
 
-  /** Polls all sockets, a bounded number of datagrams each. @returns bytes received. */
+  /** Polls all sockets, and reads a bounded number of datagrams from each. @returns the bytes received. */
   doWork(): number {
     const { all } = this.transports;
     const limit = this.#dependencies.config.receiverIoVectorCapacity;
@@ -205,8 +202,8 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
   }
 
   /**
-   * Sends a probe that opens or renews a path. A failed send is only counted, because it is normal that some targets
-   * have no route from this machine. @cold
+   * Sends a probe that opens or renews a path through NAT and firewalls. A failed send only increments a counter,
+   * because it is normal that some targets have no route from this machine. @cold
    */
   probePath(target: SocketAddress): void {
     const transport = this.transports.at(0);
@@ -370,8 +367,8 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
   };
 
   /**
-   * Handles a batch of up to 64 datagrams as one packet. Such batches arrive under load. The handler returns false
-   * while the event log or a loss generator is active, because these must see each datagram.
+   * Handles a batch of up to 64 datagrams as one packet. Such batches arrive under load. It returns false to have the
+   * datagrams delivered one by one, for example while the event log or a loss generator must see each of them.
    */
   readonly #onBatch: DatagramBatchHandler = (bytes, offset, length, address, port, transportIndex, segmentLength) => {
     const datagram = this.#datagram;
@@ -424,7 +421,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
 
   #onSetup(datagram: ReceivedDatagram): void {
     const setup = this.#setup.wrap(datagram.buffer, datagram.offset);
-    // Reject a position before the start of the stream.
+    // Also reject a SETUP whose active term precedes its initial term.
     if (!isSetupValid(setup) || ((setup.activeTermId - setup.initialTermId) | 0) < 0) {
       this.#dependencies.counters.invalidPackets.increment();
       return;
@@ -440,7 +437,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     const isForAll = low === 0 && high === 0;
     const { streamId, sessionId, replyFlag } = this.#rtt.wrap(datagram.buffer, datagram.offset);
     if (this.channel.path !== undefined && streamId === 0 && sessionId === 0 && replyFlag) {
-      this.replyToRttMeasurement(datagram); // a sender validates the path; see sender/reply-paths.ts
+      this.replyToRttMeasurement(datagram); // the sender is validating this reply path; see sender/reply-paths.ts
     } else if (isForAll || (low === this.#receiverIdLow && high === this.#receiverIdHigh)) {
       this.#noteActivity(datagram);
       this.dispatcher.onRttMeasurement(datagram);

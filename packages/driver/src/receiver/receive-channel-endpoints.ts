@@ -126,7 +126,7 @@ export class ReceiveChannelEndpoints {
     this.#paths.onResolved(target, address, this.#dependencies.time.now.ns);
   }
 
-  /** Called when a name was resolved again. SETUP requests go to the new address from now on. */
+  /** Called when the control host name was re-resolved. SETUP requests go to the new address from now on. */
   onResolved({ endpointId, destinationId, address }: Command<'receive-endpoint-resolved'>): void {
     const transport = this.find(endpointId)?.transports.ofDestination(destinationId);
     if (transport?.explicitControl !== undefined) {
@@ -135,7 +135,7 @@ export class ReceiveChannelEndpoints {
     }
   }
 
-  /** Requests a new name resolution for inactive senders. */
+  /** Asks the conductor to re-resolve the host names of inactive senders, and renews multicast memberships. */
   checkReResolutions(nowNs: number): void {
     for (const { dispatcher, endpointId, transports } of this.#endpoints) {
       const { isMissingStream } = dispatcher;
@@ -146,7 +146,7 @@ export class ReceiveChannelEndpoints {
           this.#dependencies.outbox.onError(warning);
         }
         if (transport?.needsReResolution(nowNs, isMissingStream) && this.#requestResolution(endpointId, transport)) {
-          transport.lastResolutionNs = nowNs; // the next request follows after another timeout
+          transport.lastResolutionNs = nowNs; // so that the next request waits for another full timeout
         }
       }
     }
@@ -214,7 +214,7 @@ export class ReceiveChannelEndpoints {
   }
 
   #postFailure(endpointId: number, destinationId: number, error: unknown): void {
-    // The conductor adds the channel to the message.
+    // The message omits the channel, because the conductor adds it.
     const message = error instanceof Error ? error.message : 'socket closed';
     const code = error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : '';
     this.#dependencies.outbox.send({ kind: 'endpoint-failed', endpointId, destinationId, message, osCode: code });

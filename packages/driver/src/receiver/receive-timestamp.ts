@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes the receive timestamp (`channel-rcv-ts-offset`, ns since the Unix epoch) into each frame of a datagram that
- * starts a message and is long enough, before the frames are copied into the log. Runs in the receiver.
+ * Writes the receive timestamp (`channel-rcv-ts-offset`, ns since the Unix epoch) into the frames of a datagram, before
+ * they are copied into the log. Only frames that start a message and are long enough get a timestamp. Runs in the
+ * receiver.
  *
  * @hot
  */

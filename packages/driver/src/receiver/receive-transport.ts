@@ -21,11 +21,11 @@ import type { ReceiverCommand } from '../shared/agent-commands.ts';
 import type { TransportSlots } from './image-connections.ts';
 import type { ReceiverDependencies } from './receiver-dependencies.ts';
 
-/** Interval of SETUP requests to an explicit control address. */
+/** The interval between SETUP requests, for a channel that has a `control` parameter. */
 const SETUP_REQUEST_INTERVAL_NS = 1_000_000_000;
 
 export interface TransportOptions {
-  /** -1 for the transport of the endpoint itself. */
+  /** The id of the destination that this transport serves; -1 if it is the endpoint's own socket. */
   readonly destinationId: number;
   readonly channel: UdpChannel;
   /**
@@ -46,14 +46,14 @@ export class ReceiveTransport {
   readonly channel: UdpChannel;
   readonly isMulticast: boolean;
   readonly bindAddress: SocketAddress;
-  /** 0 if not set. */
+  /** The multicast time-to-live; 0 if not set. */
   readonly multicastTtl: number;
   readonly socket: DatagramSocket;
   /** The same object as `socket` if the channel uses security keys, and otherwise undefined. */
   readonly secureSocket: SecureSocket | undefined;
   /** Current address of the `control` parameter; undefined without one. */
   explicitControl: SocketAddress | undefined;
-  /** Whether the socket was already reported as open. */
+  /** Whether `pollOpening` has already reported the socket as open. */
   isOpen = false;
   lastActivityNs = 0;
   lastResolutionNs: number;
@@ -84,8 +84,8 @@ export class ReceiveTransport {
   /**
    * Whether to resolve the name of the control address again.
    *
-   * @param isMissingStream whether a subscribed stream does not arrive. Its sender may have moved, even though other
-   * streams still come from the old address.
+   * @param isMissingStream whether no data arrives for one of the subscribed streams. Its sender may have moved, even
+   *   though other streams still come from the old address.
    */
   needsReResolution(nowNs: number, isMissingStream: boolean): boolean {
     const sinceNs = isMissingStream ? this.lastResolutionNs : Math.max(this.lastActivityNs, this.lastResolutionNs);
@@ -115,8 +115,8 @@ function transportSocketOptions(options: TransportOptions): DatagramOptions {
     receiveBufferLength,
   };
   if (channel.path !== undefined && !isLoopback(bindAddress.address)) {
-    // Bind to the wildcard address, because the channel's paths may use several interfaces, and must survive a change
-    // of this machine's address.
+    // Bind to the wildcard address. The paths that this channel keeps open to servers may use several interfaces, and
+    // must survive a change of this machine's address.
     return { bind: { ...bindAddress, address: wildcardAddress(bindAddress.family) }, ...common };
   }
   if (!channel.isMulticast) {
@@ -161,7 +161,7 @@ export const MAX_RECEIVE_DESTINATIONS = 1024;
 
 /** @source aeron-driver/MultiRcvDestination */
 export class TransportTable implements TransportSlots {
-  /** Whether commands add and remove transports. */
+  /** Whether the channel has `control-mode=manual`, so that commands add and remove its transports. */
   readonly isMultiDestination: boolean;
   /** The transports, by index. Only this class modifies the array. */
   readonly all: (ReceiveTransport | undefined)[] = [];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The received datagram that is being processed. An endpoint reuses one object, so a datagram allocates nothing. Valid
- * only during the call. Runs in the receiver.
+ * The received datagram that is being processed. An endpoint reuses one object, so that receiving allocates nothing.
+ * The contents are valid only while the datagram's handler runs. Runs in the receiver.
  *
  * @hot
  */

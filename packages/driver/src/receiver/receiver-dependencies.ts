@@ -17,7 +17,7 @@ import type { DriverEvents } from '../status/driver-events.ts';
 import { limitCounter } from '../status/system-counters.ts';
 
 export interface ReceiverDependencies {
-  /** Time of the current pass. */
+  /** The cached time of the current duty cycle. */
   readonly time: CachedClock;
   readonly schedule: Schedule;
   /** The real clock, for exact timestamps. */
@@ -35,8 +35,8 @@ export interface ReceiverDependencies {
 /** The stages of the receiver's schedule. */
 export const ReceiverStage = { COMMANDS: 0, SOCKETS: 1, IMAGES: 2 } as const;
 
-// The system counters that the receiver updates. They are accessed by id, so this works in any thread. Counters that
-// other agents update, too (invalid packets, short sends, failed offers, resolution changes), use an atomic add.
+// The system counters that the receiver updates. They are accessed by id, so any thread can use them. An atomic add is
+// used for those that other agents also update: invalid packets, short sends, failed offers, resolution changes.
 
 export type ReceiverCounters = Readonly<ReturnType<typeof receiverCounters>>;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The log and counters of an image, shared by the parts of its receiver half. Created once per image. */
+/** The log and counters of an image, shared by the receiver's components for that image. Created once per image. */
 
 import { logWaitQueue } from '@aeron/codecs/internal';
 import { AtomicCounter, type WaitQueue } from '@aeron/core/internal';

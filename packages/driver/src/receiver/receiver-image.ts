@@ -61,7 +61,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   readonly #highWaterMark = new Int64Cell();
   /** A cached copy of the position up to which the log's memory is reserved. */
   readonly #reservedPosition = new Int64Cell();
-  /** Version of the conductor's state that was processed last. */
+  /** The change number of the conductor's shared state that the receiver processed last. */
   #conductorChange: number;
   #lastPacketTimeNs = 0;
   /** Whether data has arrived in this duty cycle. Subscribers are woken once for all packets of a duty cycle. */
@@ -133,14 +133,14 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     }
     const change = this.#state.conductorChange(this.#conductorChange);
     const hasChanged = change !== this.#conductorChange;
-    // Check whether the job's timer is still pending. A timer that has just fired has an infinite deadline, and must be
-    // set again below.
+    // A timer that has just fired has an infinite deadline. It does not count as set, and must be set again below.
     const isTimerSet = job.deadlineNs !== Number.POSITIVE_INFINITY && now.ns < job.deadlineNs;
     if (!hasChanged && isTimerSet && now.ns <= feedback.smDeadlineNs && !this.#isEndOfStream) {
       return 0;
     }
     if (!this.isConnected(now)) {
-      feedback.updateActiveTransportCount(now); // subscribers that are still reading can see that the sender has gone
+      // so that subscribers that are still reading see that the sender is gone
+      feedback.updateActiveTransportCount(now);
       this.#onDisconnected(this);
       return 1;
     }
@@ -158,7 +158,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       dueNs = Math.min(dueNs, feedback.smDeadlineNs);
     }
     if (this.#isEndOfStream && !feedback.isSendingEos) {
-      dueNs = Math.min(dueNs, now.ns + NS_PER_MS); // poll, because nothing signals that the last gap is filled
+      dueNs = Math.min(dueNs, now.ns + NS_PER_MS); // poll, because there is no wake-up when the last gap is filled
     }
     if (dueNs + 1 < job.deadlineNs) {
       job.wakeAt(dueNs + 1, this.#dependencies.receiver.config.timerSlackNs);
@@ -195,7 +195,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     } else if (position < feedback.lastSmPosition) {
       counters.flowControlUnderRuns.incrementRelease();
       if (position >= feedback.lastSmPosition - this.#maxWindowLength) {
-        this.#trackConnection(datagram, this.endpoint.now); // a duplicate shows that its transport is alive
+        // even a duplicate packet proves that the transport is alive
+        this.#trackConnection(datagram, this.endpoint.now);
       }
     } else {
       if (position + length > this.#reservedPosition.value) {
@@ -203,7 +204,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       }
       const connection = this.#onPacket(datagram);
       if (!connection.isAt(datagram.sourceAddress, datagram.sourcePort)) {
-        // Data packets must reveal a new sender address too, because a busy stream sends no heartbeats.
+        // Detect a changed sender address from data packets too, because a busy stream sends no heartbeats.
         this.#followSender(connection, datagram);
       }
       if (position + length <= this.#reservedPosition.value) {
@@ -211,8 +212,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
         this.#timestamp?.writeTo(buffer, offset, length);
         this.#dependencies.writer.insert(datagram, termCount, termOffset, termBytes);
       } else {
-        // Drop the packet. The packet's range becomes a gap, which is requested again once the memory reservation has
-        // been extended.
+        // No memory is reserved for this packet, so drop it. The resulting gap is requested again once the reservation
+        // has been extended.
         counters.flowControlOverRuns.incrementRelease();
         this.#isReportDue = true;
       }
@@ -226,7 +227,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
 
   /**
    * Whether inserting several datagrams as one packet has the same effect as inserting them one by one. This is the
-   * case if all frames are valid, fit the window, and start at the highest position, beyond which the term is empty.
+   * case if all frames are valid, fit the window, and start at the high-water mark, beyond which the term is empty.
    */
   canInsertAsOnePacket({ buffer, offset, length }: ReceivedDatagram): boolean {
     const termCount = (buffer.view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true) - this.#initialTermId) | 0;
@@ -311,7 +312,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /**
-   * When the whole stream has been received, tells the publication that nothing more is needed.
+   * Once the whole stream has been received, starts sending end-of-stream status messages to the publication.
    *
    * @param hasChanged whether the conductor has changed the image state since the last pass.
    */
@@ -326,8 +327,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /**
-   * Whether a client sent this frame into a stream that belongs to another security key. Such a frame is counted as
-   * invalid. Members are exempt, because they are trusted and may change their name.
+   * Whether the frame was sent with a different security key than the one that owns the stream. Such a frame is counted
+   * as invalid. Cluster members are exempt, because they are trusted and may change their key name.
    */
   #isForged({ sender, transportIndex }: ReceivedDatagram): boolean {
     if (sender === undefined || sender.role === 'member') {
@@ -347,8 +348,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       credit.receivedLength += length;
       this.#state.receivedLength = credit.receivedLength;
     } else {
-      // Lift the limit on feedback to an unverified address, because the sender has already sent more bytes than this
-      // receiver will ever send back.
+      // Stop limiting the feedback to this unverified address. The sender has already sent more bytes than this
+      // receiver will ever send back, so amplification is impossible.
       credit.hasResponded = true;
     }
   }
@@ -384,9 +385,9 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
 
   /**
    * Handles a heartbeat whose position is beyond the window because of padding. A sender may send the padding at the
-   * end of a term as soon as the padding's header fits the window, so even a correct sender can end up beyond a window
-   * of half a term. That sender's heartbeats must still keep the image alive and reveal lost data, as long as the
-   * sender can resend that data.
+   * end of a term as soon as the padding's header fits the window. So even a correct sender can get more than half a
+   * term ahead. Its heartbeats must still keep the image alive and reveal lost data, as long as the sender can resend
+   * that data.
    *
    * @cold
    */
@@ -453,10 +454,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     return connection;
   }
 
-  /**
-   * Lets the feedback follow a unicast sender to a new address. Feedback for a multicast stream always goes to the
-   * group.
-   */
+  /** Redirects the feedback when a unicast sender changes its address. Multicast feedback always goes to the group. */
   #followSender(
     connection: ImageConnection,
     { transportIndex, sourceAddress, sourcePort, sender }: ReceivedDatagram,

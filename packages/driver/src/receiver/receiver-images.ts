@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The images of the receiver. An image is added after the conductor has created the conductor's half of that image. The
- * image is removed when packets stop or when the conductor requests it. The conductor is always notified of the
- * removal. Runs in the receiver.
+ * The images of the receiver. An image is added once the conductor has created its own half of the image. It is removed
+ * when packets stop or when the conductor requests it. The conductor is always notified of the removal. Runs in the
+ * receiver.
  */
 import type { ReceiverCommand, ReceiverImageSpec } from '../shared/agent-commands.ts';
 import type { ReceiverResources } from '../shared/network-resources.ts';
@@ -30,7 +30,7 @@ export class ReceiverImages {
     this.#dependencies = dependencies;
   }
 
-  /** Adds an image. If its endpoint was closed in the meantime (undefined), the image is reported as released. */
+  /** Adds an image. If `endpoint` is undefined, it was closed meanwhile, and the image is reported as released. */
   add(spec: ReceiverImageSpec, endpoint: ReceiveChannelEndpoint | undefined): void {
     if (endpoint === undefined) {
       this.#reportAddFailure(spec);
@@ -125,7 +125,7 @@ export class ReceiverImages {
     }
   }
 
-  /** Reports an image that could not be added. */
+  /** Tells the conductor that an image could not be added, by reporting it as released. */
   #reportAddFailure({ stateIndex, correlationId }: ReceiverImageSpec): void {
     const state = new SharedImageState(stateSlot(this.#resources.stateMemory, stateIndex));
     state.isDeactivated = true;

@@ -25,10 +25,7 @@ import { ReceiveChannelEndpoints } from './receive-channel-endpoints.ts';
 import { type ReceiverDependencies, ReceiverStage, receiverCounters } from './receiver-dependencies.ts';
 import { ReceiverImages } from './receiver-images.ts';
 
-/**
- * How often a sleeping thread checks the timers of endpoints. This is enough, because those timers last a second or
- * more.
- */
+/** How often an idle thread checks the endpoints' timers. This suffices, because they last a second or more. */
 const ENDPOINT_TIMERS_INTERVAL_NS = 100_000_000;
 
 /** @source aeron-driver/Receiver */
@@ -178,6 +175,6 @@ function receiverCommandHandlers(endpoints: ReceiveChannelEndpoints, images: Rec
 }
 
 function executeReceiverCommand(handlers: Handlers, command: ReceiverCommand): void {
-  // The handler fits the command kind, but the compiler can't infer that from the index.
+  // The cast is safe: the handler matches the command kind, but the compiler can't infer that.
   (handlers[command.kind] as (command: ReceiverCommand) => void)(command);
 }

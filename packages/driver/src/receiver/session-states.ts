@@ -41,7 +41,7 @@ export const SESSION_ACTIONS: Readonly<
 
 /** The allowed transitions. Any session can also be removed. */
 export const SESSION_TRANSITIONS: Readonly<Record<SessionStateOrUnknown, readonly SessionState[]>> = {
-  // UNKNOWN can become ACTIVE, because the conductor may finish an image after the image's session was removed. That
+  // UNKNOWN can become ACTIVE, because the conductor may finish creating an image after its session was removed. That
   // happens if a subscription was closed and added again in the meantime.
   UNKNOWN: ['PENDING_SETUP_FRAME', 'INIT_IN_PROGRESS', 'NO_INTEREST', 'ACTIVE'],
   PENDING_SETUP_FRAME: ['INIT_IN_PROGRESS', 'ACTIVE'],
@@ -51,7 +51,7 @@ export const SESSION_TRANSITIONS: Readonly<Record<SessionStateOrUnknown, readonl
   NO_INTEREST: [],
 };
 
-/** An image, as the dispatcher uses it. */
+/** The part of an image's interface that the dispatcher uses. */
 export interface DispatchedImage<Datagram> {
   readonly correlationId: number;
   readonly streamId: number;
@@ -61,10 +61,10 @@ export interface DispatchedImage<Datagram> {
   insertPacket(datagram: Datagram, isWhole?: boolean): void;
   /** Whether these datagrams may be passed to `insertPacket` as one packet. */
   canInsertAsOnePacket(datagram: Datagram): boolean;
-  /** Called for each SETUP. The SETUP's transport may be new to the image, and the sender may have moved. */
+  /** Called for each SETUP frame. It may arrive on a new transport, or from a new sender address. */
   onSetup(datagram: Datagram, setup: SetupFlyweight): void;
   onRttMeasurement(datagram: Datagram): void;
-  /** Tells the sender what was received. */
+  /** Sends the sender a delivery receipt for the data received so far. */
   sendReceipt(): void;
   /** Called when no more packets will follow. */
   deactivate(): void;
@@ -74,7 +74,7 @@ export interface DispatchedImage<Datagram> {
 export class DispatcherSession<Image> {
   readonly sessionId: number;
   state: SessionStateOrUnknown = 'UNKNOWN';
-  /** Defined in state ACTIVE. */
+  /** The session's image. It is set only in the state ACTIVE. */
   image: Image | undefined = undefined;
   /** When a pending SETUP times out. */
   deadlineNs = 0;

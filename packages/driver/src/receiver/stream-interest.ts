@@ -13,14 +13,14 @@ export const MAX_UNWANTED_SESSIONS = 1024;
  */
 export const MAX_COOL_DOWN_SESSIONS = 16_384;
 
-/** The states with a bounded number of sessions. */
+/** The states for which the number of sessions is tracked, so that it can be capped. */
 type CountedState = Exclude<SessionState, 'PENDING_SETUP_FRAME'>;
 
 /** @source aeron-driver/DataPacketDispatcher.StreamInterest */
 export class StreamInterest<Image> {
   /** Whether a subscription accepts all sessions. */
   isAllSessions = false;
-  /** When the next session limit error may be reported. */
+  /** The earliest time at which exceeding the session limit may be reported again. */
   nextLimitErrorNs = 0;
   readonly sessions = new Map<number, DispatcherSession<Image>>();
   readonly #subscribedSessionIds = new Set<number>();

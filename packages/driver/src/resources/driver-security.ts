@@ -29,7 +29,7 @@ export function checkKeyFiles(files: Files, config: DriverConfig): void {
   }
 }
 
-/** Loads the keys into shared memory and allocates their counters. @throws ConfigurationError as `checkKeyFiles`. */
+/** Loads the keys into shared memory and allocates their counters. @throws ConfigurationError for unusable files. */
 export function createSharedSecurity(
   { files, cryptography }: Platform,
   config: DriverConfig,

@@ -11,16 +11,13 @@ import { SharedKeys } from '../security/shared-keys.ts';
 import { TransportSecurity } from '../security/transport-security.ts';
 import { type KeySettings, keyPaths, mapCounters } from './driver-security.ts';
 
-/**
- * How long `keyAt` tries a handshake. The time is long enough for the other driver to report a wrong key in its error
- * log.
- */
+/** The handshake timeout of `keyAt`. It is long enough for the other driver to log an error about a wrong key. */
 const PROBE_MS = 2500;
 
 /** The contents of a driver's key file and peers file. */
 export interface KeyInspection {
   readonly fingerprint: string;
-  /** The cluster that the key file names, or ''. The counts cover only the keys of that cluster. */
+  /** The cluster name in the key file, or ''. The `…Count` fields include only the keys of that cluster. */
   readonly cluster: string;
   /** The role that the peers file gives to the driver's own key. Undefined if the file does not list that key. */
   readonly role: KeyRole | undefined;

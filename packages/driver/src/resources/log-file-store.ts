@@ -52,8 +52,8 @@ export class LogFileStore {
   }
 
   /**
-   * Creates a zeroed file with three terms and the metadata. It yields between steps, because the thread may also carry
-   * streams. If the creation fails or is abandoned, no file is left.
+   * Creates a zeroed file with three terms and the metadata. It yields between steps, because the same thread may also
+   * send and receive data. If the creation fails or is abandoned, the file is deleted.
    *
    * @param isSparse if false, the file's disk space is reserved now.
    * @throws AeronError STORAGE_SPACE, FILE_ACCESS.
@@ -96,7 +96,7 @@ export class LogFileStore {
     try {
       this.#files.deleteFile(logFilePath(this.#settings.aeronDirectoryName, log));
     } catch {
-      // Ignore the error. Either the file is gone already, or the next driver deletes it.
+      // Ignore the error. Either the file is already gone, or the next driver to start deletes it.
     }
   }
 

@@ -8,7 +8,7 @@ import { AeronError, type AtomicBuffer, type FileMapper, type MappedFile, withFi
 export class MappedLog {
   readonly path: string;
   readonly termLength: number;
-  /** Length of the file, bytes. */
+  /** The length of the file in bytes. */
   readonly length: number;
   readonly terms: readonly AtomicBuffer[];
   readonly metadata: AtomicBuffer;
@@ -47,7 +47,7 @@ export class MappedLog {
     return this.#file.discard(start % (this.terms.length * this.termLength), end - start);
   }
 
-  /** The buffers must not be used afterwards. */
+  /** Unmaps the file. `terms` and `metadata` must not be used afterwards. */
   unmap(): void {
     this.#file.unmap();
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Does slow work for the conductor: creates and deletes log buffer files and resolves names. Each duty cycle executes
- * one command and one step of a new log, and checks a limited number of deletions.
+ * Does slow work for the conductor: creates and deletes log buffer files, and resolves names. Each duty cycle executes
+ * one command, advances the creation of one log file, and checks a limited number of deletions.
  */
 
 import {
@@ -35,7 +35,7 @@ export interface NativeResourceDependencies {
   readonly responses: AgentProxy<NativeResourceResponse>;
   readonly store: LogFileStore;
   readonly channels: UdpChannelDependencies & { readonly resolver: NameResolverAgent };
-  /** Counts failed deletions. */
+  /** Called when a log file could not be deleted, to count the failure. */
   readonly onFreeFail: () => void;
   readonly onError: ErrorHandler;
   /** Called in each duty cycle, to run the timers of transport security. */
@@ -55,7 +55,7 @@ export class NativeResourceAgent implements Agent {
   readonly job: Job;
   readonly #dependencies: NativeResourceDependencies;
   readonly #freeLimit: number;
-  /** The deletions that are not known to have succeeded, oldest first. */
+  /** The file deletions that have not been confirmed yet, oldest first. */
   readonly #toFree: { readonly log: LogId; readonly deletion: FileSync }[] = [];
   /** The pending log creations. They run sequentially, so that each one sees the actual free space. */
   readonly #creations: Generator<void, void>[] = [];
@@ -100,7 +100,7 @@ export class NativeResourceAgent implements Agent {
       this.job.poll();
     }
     if ((onDutyCycle !== undefined || this.job.needsWakeUps) && now.ns + NS_PER_MS < this.job.deadlineNs) {
-      // Without the socket of a name resolver, the timer serves only to reload keys.
+      // If the name resolver has no socket, the timer only reloads keys, so it may fire later.
       this.job.wakeAt(now.ns + NS_PER_MS, this.job.needsWakeUps ? timerSlackNs : 2 * timerSlackNs);
     }
     return workCount;
@@ -171,9 +171,7 @@ export class NativeResourceAgent implements Agent {
     }
   }
 
-  /**
-   * This callback is a field, because a method that contains a closure allocates the closure's context in every call.
-   */
+  /** A field rather than an inline closure, which would make `#resolve` allocate a context object on every call. */
   readonly #isPending = (resolution: Resolution): boolean => !this.#step(resolution);
 
   #resolve(): number {
@@ -184,10 +182,7 @@ export class NativeResourceAgent implements Agent {
     return countBefore - this.#resolutions.length;
   }
 
-  /**
-   * Advances a resolution, and sends the response if the resolution has finished. @returns whether the resolution has
-   * finished.
-   */
+  /** Advances a name resolution, and sends the response once it has finished. @returns whether it has finished. */
   #step({ requestId, resolution }: Resolution): boolean {
     try {
       const result = resolution.step();

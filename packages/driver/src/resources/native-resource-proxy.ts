@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's interface to the native-resource agent: requests log buffers and addresses. Never waits. Conductor
- * only.
+ * The conductor's non-blocking interface to the native-resource agent, for requesting log buffers and name resolutions.
+ * Conductor only.
  */
 import { type AgentInbox, AgentOutbox, type Job, type SocketAddress } from '@aeron/core/internal';
 import { ControlProtocolError } from '../channels/control-protocol-error.ts';
@@ -23,7 +23,7 @@ type ProxyResources = Pick<
 /** A request to the agent. Poll it until there is a result, or cancel it. */
 export interface NativeRequest<Result> {
   /**
-   * Returns the result, only once, or undefined while the request is pending.
+   * Returns undefined while the request is pending. The result is returned only once.
    * @throws ControlProtocolError if the request has failed.
    */
   poll(): Result | undefined;
@@ -53,7 +53,7 @@ export class NativeResourceProxy {
   readonly #resources: ProxyResources;
   readonly #outbox: AgentOutbox<NativeResourceCommand>;
   readonly #responses: AgentInbox<NativeResourceResponse>;
-  /** Deletes files after the agent has stopped. */
+  /** Used to delete log files directly, once the native-resource agent has stopped. */
   readonly #store: LogFileStore;
   readonly #pending = new Map<number, Pending>();
   #nextRequestId = 1;
@@ -72,7 +72,7 @@ export class NativeResourceProxy {
     return this.#outbox.isApplyingBackPressure;
   }
 
-  /** Wakes the job for each response, and also when commands that found the queue full must be sent again. */
+  /** Registers a job to be woken for each response, and to resend commands after the queue was full. */
   registerJob(job: Job): void {
     this.#responses.registerJob(job);
     this.#outbox.registerRetryJob(job);
@@ -116,8 +116,8 @@ export class NativeResourceProxy {
   }
 
   /**
-   * Called after the agent has closed. Deletes the files of logs that were requested but never taken, and the files
-   * whose deletion was never sent to the agent.
+   * Called after the agent has closed. Deletes the files of logs that were requested but never returned by `poll`, and
+   * the files whose `free-log` command was never sent.
    */
   close(): void {
     this.#isClosed = true;

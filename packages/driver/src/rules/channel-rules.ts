@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Rules for the destinations and the tags of channels. Pure. */
+/** Validation rules for the destinations and tags of channels. Pure functions. */
 import type { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, type SocketAddress, withFields } from '@aeron/core/internal';
 import { throwInvalidUri } from '../channels/control-protocol-error.ts';
@@ -56,7 +56,7 @@ export function checkAllowsManualControl({ controlMode, uri }: Pick<UdpChannel, 
   }
 }
 
-// Decides by tag whether a channel belongs to an existing endpoint. Pure.
+// Decides by tag whether a channel belongs to an existing endpoint. Pure functions.
 
 /** The current addresses of an endpoint. They can differ from the channel's, because names are re-resolved. */
 export interface CurrentAddresses {

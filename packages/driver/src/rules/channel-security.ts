@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What transport security requires of channels. Pure. */
+/** Validation rules that transport security imposes on channels. Pure functions. */
 import { FRAME_ALIGNMENT, MAX_UDP_PAYLOAD_LENGTH, uriParameter } from '@aeron/codecs/internal';
 import { type SocketAddress, withFields } from '@aeron/core/internal';
 import { throwInvalidUri } from '../channels/control-protocol-error.ts';
@@ -18,14 +18,14 @@ export function securityOf({ security }: Pick<UdpChannel, 'security'>, config: C
 }
 
 /**
- * The scope within which session ids must be unique. Channels for clients have a separate scope, because a client can
- * choose the session id of its replies, and must not take an id that the members need.
+ * Returns the scope within which session ids must be unique. Channels with `security=clients` have a separate scope. A
+ * client can choose the session id of the replies sent to it, and must not occupy an id that cluster members need.
  */
 export function sessionScopeOf({ canonicalForm, security }: UdpChannel): string {
   return security === 'clients' ? `${canonicalForm} for clients` : canonicalForm;
 }
 
-/** The largest frame that still fits into `mtuLength` after it is encrypted. */
+/** Returns the maximum frame length that still fits into `mtuLength` after encryption. */
 export function securedMtuLength(mtuLength: number): number {
   return Math.max(2 * FRAME_ALIGNMENT, mtuLength - SECURITY_OVERHEAD);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Requirements for UDP channels of publications, also with regard to existing streams. Pure. */
+/** Validates the UDP channel of a publication, including conflicts with existing streams. Pure functions. */
 import { type ChannelUri, computeMaxMessageLength, TERM_MIN_LENGTH } from '@aeron/codecs/internal';
 import { AeronError, joinMessages, type MessageText, withFields } from '@aeron/core/internal';
 import { throwInvalidUri } from '../channels/control-protocol-error.ts';
@@ -47,7 +47,7 @@ export function flowControlParameter(uri: ChannelUri, channel: UdpChannel): stri
   if (text !== undefined) {
     if (!hasGroupSemantics(channel)) {
       throwInvalidArgument(
-        withFields`unsupported unicast flow control strategy: fc=${text}, use it with multicast or control: channel=${channel.uri}`,
+        withFields`unsupported unicast flow control strategy: fc=${text}, fc requires a multicast or multi-destination channel: channel=${channel.uri}`,
       );
     }
     parseFlowControl(text);
@@ -121,7 +121,7 @@ export function checkResponseSubscription(
  * For a publication that sends responses, finds the image that contains the requests. The publication's
  * `response-correlation-id` is the id of that image.
  *
- * @returns the image; undefined for other publications and for prototypes.
+ * @returns the image; undefined if the publication sends no responses, or has `response-correlation-id=prototype`.
  * @throws AeronError INVALID_ARGUMENT if the id is missing, or the image does not exist or did not request a response.
  * @source aeron-driver/DriverConductor (findResponsePublicationImage)
  */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Requirements for UDP channels of subscriptions, also with regard to existing streams. Pure. */
+/** Validates the UDP channel of a subscription, including conflicts with existing streams. Pure functions. */
 import type { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, withFields } from '@aeron/core/internal';
 import { throwInvalidUri } from '../channels/control-protocol-error.ts';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Parameters of a new publication: what its URI sets, else the driver's settings. Pure. The caller chooses session id
- * and start position if they are undefined. The sender gets the whole record.
+ * Resolves the parameters of a new publication from its URI, with defaults from the driver's settings. Pure functions.
+ * The caller chooses the session id and start position if they are undefined. The sender receives all parameters.
  *
- * To add a URI parameter: add a row to `URI_PARAMETERS` in codecs, a field here, and use it.
+ * To add a URI parameter: add a row to `URI_PARAMETERS` in codecs, and a field here, and then use the field.
  */
 
 import { type ChannelUri, computeMaxMessageLength, uriFlag, uriParameter, uriTag } from '@aeron/codecs/internal';
@@ -17,7 +17,7 @@ export interface SharedPublication {
   readonly channel: string;
   readonly sessionId: number;
   readonly params: Pick<PublicationParams, 'mtuLength' | 'termLength'>;
-  /** The start of the stream, not its current position. */
+  /** The position at which the stream started, not its current position. */
   readonly start: StreamPosition;
 }
 
@@ -76,13 +76,13 @@ export type TaggedPublication = Omit<SharedPublication, 'start'>;
 /** Existing state that the parameters are checked against. */
 export interface PublicationInfo {
   readonly streamId: number;
-  /** Searches the publications of all media. */
+  /** Finds a publication by its tag, among both IPC and UDP publications. */
   findByTag(entityTag: bigint): TaggedPublication | undefined;
-  /** Searches only publications of the medium of this URI. */
+  /** Finds a publication by its tag, among those with the same medium (IPC or UDP) as the new publication. */
   findByTagInMedium(entityTag: bigint): TaggedPublication | undefined;
 }
 
-/** Reads a publication's parameters from its URI. @throws AeronError INVALID_URI, which names the invalid one. */
+/** Reads a publication's parameters from its URI. @throws AeronError INVALID_URI, naming the invalid parameter. */
 export function publicationParams(
   uri: ChannelUri,
   settings: PublicationSettings,
@@ -121,7 +121,7 @@ export function publicationParams(
   };
 }
 
-/** The peer to which the publication's memory is charged. Undefined for a local client, which uses its own memory. */
+/** Returns the peer to which the publication's memory is charged. Undefined if a local client requested it. */
 function remoteOwner(uri: ChannelUri): string | undefined {
   const owner = uriParameter(uri, 'owner');
   return owner?.startsWith('local:') ? undefined : owner;
@@ -157,7 +157,7 @@ function taggedPublication(uri: ChannelUri, sessionId: string, info: Publication
     existing ??
     throwInvalidUri(
       uri,
-      withFields`no publication has the tag of session-id=${sessionId}, it must exist and have the same media`,
+      withFields`no publication has the tag of session-id=${sessionId}: the tag must refer to an existing publication with the same media (ipc or udp)`,
     )
   );
 }

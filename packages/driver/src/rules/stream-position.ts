@@ -6,7 +6,7 @@ import { throwInvalidUri } from '../channels/control-protocol-error.ts';
 export interface StreamPosition {
   readonly initialTermId: number;
   readonly termId: number;
-  /** Bytes; a multiple of the frame alignment. */
+  /** The offset in the term, in bytes. It is a multiple of the frame alignment. */
   readonly termOffset: number;
 }
 

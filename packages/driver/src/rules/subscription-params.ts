@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Parameters of a new subscription: what its URI sets, else the driver's settings. Pure. */
+/** Resolves the parameters of a new subscription from its URI, with defaults from the settings. Pure functions. */
 
 import { type ChannelUri, uriFlag, uriParameter } from '@aeron/codecs/internal';
 import { withFields } from '@aeron/core/internal';
@@ -15,8 +15,8 @@ import {
 } from './untethered-timeouts.ts';
 
 /**
- * Whether the receiver is one of a group whose members may all lose the same data. `infer` derives the value from the
- * channel.
+ * Whether the receiver belongs to a group of receivers that may all lose the same packets. `infer` derives the value
+ * from the channel.
  */
 export type GroupConsideration = DriverConfig['receiverGroupConsideration'];
 
@@ -37,7 +37,7 @@ export interface SubscriptionParams {
   /** The identity of the only publisher whose images the subscription gets. Undefined means any publisher. */
   readonly owner: string | undefined;
   readonly untethered: UntetheredTimeouts;
-  /** The part of `untethered` that the URI sets. */
+  /** Those timeouts of `untethered` that the URI sets explicitly. */
   readonly untetheredFromUri: UntetheredOverrides;
 }
 

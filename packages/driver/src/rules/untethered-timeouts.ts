@@ -35,7 +35,7 @@ export function untetheredOverrides(uri: ChannelUri): UntetheredOverrides {
   };
 }
 
-/** The timeouts of one subscription to a stream. */
+/** Returns a subscription's effective timeouts: its overrides, with the stream's timeouts as defaults. */
 export function combinedTimeouts(overrides: UntetheredOverrides, stream: UntetheredTimeouts): UntetheredTimeouts {
   return {
     windowLimitNs: overrides.windowLimitNs ?? stream.windowLimitNs,

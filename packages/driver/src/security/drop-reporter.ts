@@ -6,8 +6,8 @@
 import { AeronError, type MessageText, plainText, withFields } from '@aeron/core/internal';
 
 /**
- * The minimum time before a message is logged again. This time is shorter than the time for which aeron-view shows an
- * error, so a persistent problem stays visible.
+ * The minimum time before the same message is logged again. It is shorter than aeron-view's display time for an error,
+ * so that a persistent problem stays visible.
  */
 const REPEAT_INTERVAL_MS = 20_000;
 const MIN_LOG_INTERVAL_MS = 1000;
@@ -15,11 +15,11 @@ const MIN_LOG_INTERVAL_MS = 1000;
 const MAX_DISTINCT_MESSAGES = 16;
 const WATCHED_PEERS_MAX = 64;
 /**
- * The time over which a peer's handshakes are observed before a key mismatch is reported. A peer makes 12 attempts in
- * this time, so even a lossy network is unlikely to drop all initiations for this driver's key.
+ * How long a peer's handshakes are observed before a key mismatch is reported. A peer makes 12 attempts in this time,
+ * so even a lossy network is unlikely to drop every initiation that is addressed to this driver's key.
  */
 const KEY_MISMATCH_WINDOW_MS = 6000;
-/** The minimum number of initiations for other keys before a mismatch is reported. Fewer may be stray datagrams. */
+/** A mismatch is reported only after this many initiations addressed to other keys. Fewer may be stray datagrams. */
 const MIN_KEY_MISMATCHES = 4;
 
 const DROP_REASONS = {
@@ -29,16 +29,16 @@ const DROP_REASONS = {
     'a peer is sending encrypted datagrams to an unencrypted channel. Set aeron.security.key.file and aeron.security.peers.file here, ' +
     'or add security=off to the channel on both sides',
   SECURITY_KEY_MISMATCH:
-    "all handshakes from a peer are addressed to keys other than this driver's: the peer belongs to another cluster, or this driver's key is missing from the peer's peers file. If the peer belongs to this cluster, add this driver's key to that file, with the role member unless this driver is a client",
+    "all handshakes from a peer are addressed to keys other than this driver's: the peer belongs to another cluster, or this driver's key is missing from the peer's peers file. If the peer belongs to this cluster, add this driver's key to that file. Give it the role member, unless this driver is a client",
   SECURITY_UNKNOWN_KEY: "a peer's key is not in the peers file",
   SECURITY_REJECTED: 'a peer is not allowed to use the channel',
   SECURITY_MISDIRECTED:
     "a handshake was sent to a different address than this driver's own. If the network uses NAT, " +
-    "add that address to this driver's line in its peers file, and a translated port to aeron.security.published.ports. " +
-    'Clients of topics and typed services need neither change if the keys specify their cluster',
+    "add that address to this driver's line in its peers file, and add any translated port to aeron.security.published.ports. " +
+    'Clients of topics and typed services need neither of these changes if the keys contain a cluster name',
   SECURITY_NO_RESPONSE:
     'a peer is not responding to handshakes, cause unknown. It may be down, slow or still starting, or the network may be dropping datagrams. ' +
-    "If the peer has no keys, or a key is missing from a peers file, the peer's error log reports it",
+    "If the peer has no keys, or a key is missing from a peers file, the peer's error log says so",
   SECURITY_NEWER_PEER: 'a peer sent a handshake from a newer release. Install that release on this host',
   SECURITY_SEND_FAILED: 'failed to send a handshake or a keepalive',
 } as const;
@@ -81,15 +81,15 @@ export class DropReporter {
     }
   }
 
-  /** Whether these details were logged. Only a bounded number of details is ever logged. */
+  /** Whether a message with these details was logged. At most `MAX_DISTINCT_MESSAGES` per reason ever are. */
   hasReported(reason: DropReason, details: string): boolean {
     return this.#reasons.get(reason)?.texts.has(details) === true;
   }
 
   /**
-   * Records a handshake initiation, to detect a peer that does not know this driver's key. A peer tries all keys that
-   * it trusts, so initiations for other keys are normal. Such initiations are a problem only if they continue, and none
-   * of them is for this driver's key.
+   * Records a handshake initiation, to detect a peer that does not know this driver's key. A peer tries every key that
+   * it trusts, so initiations addressed to other keys are normal. They are a problem only if they keep arriving, and
+   * none is addressed to this driver's key.
    */
   recordInitiation(address: string, port: number, isForOwnKey: boolean, nowMs: number): void {
     const name = `${address} ${port}`;

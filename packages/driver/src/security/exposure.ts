@@ -37,8 +37,8 @@ export class ExposureGuard {
 
   /**
    * Warns if a socket listens on a public address without security keys. The warning is logged only once, because a
-   * cluster opens such sockets again at each election. There is no warning for `security=off`, whose user knows the
-   * risk, or for multicast, which can't use keys.
+   * cluster opens such sockets again at each election. There is no warning for `security=off`, which is a deliberate
+   * choice, or for multicast, which can't use keys.
    *
    * @param subject `name=value` of the channel or setting.
    */

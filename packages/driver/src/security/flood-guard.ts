@@ -34,8 +34,8 @@ import {
 } from './wire.ts';
 
 /**
- * A token bucket holds at least this many milliseconds' worth of tokens. The reason is that an idle agent can sleep
- * this long, and then needs tokens for all the datagrams that have queued up.
+ * A token bucket holds at least this many milliseconds' worth of tokens. An idle agent can sleep this long, and then
+ * needs tokens for all the datagrams that have queued up.
  */
 const BURST_MS = 20;
 const WINDOW_MS = 100;
@@ -105,14 +105,11 @@ export class FloodGuard {
   readonly #crypto: Cryptography;
   readonly #cookieless = new TokenBucket(COOKIELESS_RATE);
   readonly #withCookie = new TokenBucket(COOKIE_RATE);
-  /**
-   * The number of handshakes of each host in the current second. The map's size is bounded, because each new entry
-   * costs a token from a token bucket.
-   */
+  /** The number of handshakes per host in the current second. The map is bounded, because adding is rate limited. */
   readonly #countsByHost = new Map<string, number>();
   /**
-   * The sources whose initiations were checked in the current `WINDOW_MS` period, by address and UDP port. The map's
-   * size is bounded, because each new entry costs a token from a token bucket.
+   * The sources whose initiations were checked in the current `WINDOW_MS` period, by address and UDP port. The map is
+   * bounded, because adding an entry is rate limited.
    */
   readonly #sources = new Map<string, Source>();
   #windowIndex = 0;
@@ -140,8 +137,8 @@ export class FloodGuard {
   }
 
   /**
-   * Whether an initiation may be checked. Each source has its own quota, so one source can't use up the budget of its
-   * `RateLimitClass`.
+   * Whether the rate limits allow verifying an initiation's mac1. Each source also has its own quota, so that one
+   * source can't use up the budget of its `RateLimitClass`.
    */
   mayCheck(limitClass: RateLimitClass, address: string, port: number, nowMs: number): boolean {
     if (this.#windowIndex !== Math.floor(nowMs / WINDOW_MS)) {
@@ -158,7 +155,7 @@ export class FloodGuard {
     return true;
   }
 
-  /** Whether an initiation that was just checked may get a cookie reply. */
+  /** Whether the rate limits allow a cookie reply to an initiation that has just passed `mayCheck`. */
   maySendCookie(limitClass: RateLimitClass, address: string, port: number, nowMs: number): boolean {
     const source = this.#sources.get(sourceName(address, port));
     if (
@@ -172,10 +169,7 @@ export class FloodGuard {
     return true;
   }
 
-  /**
-   * Charges extra tokens for a failed handshake. Call this method if an initiation was read, but did not come from a
-   * trusted peer.
-   */
+  /** Charges extra tokens for a failed handshake. Call it if a processed initiation was not from a trusted peer. */
   onFailedHandshake(): void {
     this.#cookieless.charge(FAILED_HANDSHAKE_COST - 1);
   }
@@ -210,8 +204,8 @@ export class FloodGuard {
   }
 
   /**
-   * Builds the reply that carries a cookie. The reply is shorter than the initiation. A salt gives each reply its own
-   * key. The salt replaces WireGuard's long random nonce.
+   * Builds the cookie reply, which is shorter than the initiation. A random salt gives each reply its own encryption
+   * key, and takes the place of WireGuard's long random nonce.
    */
   cookieReply(ownKey: PeerKey, initiation: Uint8Array, address: string, port: number, nowMs: number): Uint8Array {
     const crypto = this.#crypto;

@@ -10,7 +10,7 @@ import {
   MAC_LENGTH,
 } from './wire.ts';
 
-/** Writes the MAC of all bytes before `offset` to `offset`. */
+/** Computes the MAC of the bytes before `offset`, and writes it at `offset`. */
 export function putMac(crypto: Cryptography, key: Uint8Array, message: Uint8Array, offset: number): void {
   message.set(macOf(crypto, key, message.subarray(0, offset)), offset);
 }

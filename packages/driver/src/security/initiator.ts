@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Starts the handshakes of one socket. A channel names an address but no key. So the initiator sends one initiation for
- * each key that may be at that address, the likeliest first. The receiver recognises initiations for other keys by
- * their mac1, and drops them.
+ * Starts the handshakes of one socket. A channel specifies an address, but not the peer's key. So the initiator sends
+ * one initiation for each key that the peer might have, the most likely key first. The peer recognises initiations
+ * addressed to other keys by their mac1, and drops them.
  *
  * An unresponsive peer may just be slow, and new initiations would add to its work. So a retry resends the earlier
  * initiations, and a response to any of them is accepted.
@@ -78,7 +78,7 @@ export class HandshakeInitiator {
     }
   }
 
-  /** Sends the initiations that are due. */
+  /** Sends the link's next handshake initiations, if it needs a handshake and its backoff has elapsed. */
   advance(link: Link): void {
     const { keyring, nowMs, keyGuesses: guesses } = this.#table.dependencies;
     const { ownKey } = keyring;
@@ -91,8 +91,8 @@ export class HandshakeInitiator {
     }
     for (let i = 0; i < INITIATIONS_PER_TICK; i++, isFirst = false) {
       const peer = link.candidates.at(-1);
-      // Limit the rate at which the initiator tries client keys for an address with an unknown key. There can be
-      // thousands of clients, and trying their keys must not delay the members.
+      // Rate limit the guessing of client keys for an address whose key is unknown. There can be thousands of client
+      // keys, and trying them must not delay handshakes with cluster members.
       if (peer === undefined || (peer.role === 'client' && !isFirst && !guesses.take(nowMs))) {
         break;
       }
@@ -177,8 +177,8 @@ export class HandshakeInitiator {
   }
 
   /**
-   * Whether a client chose the link's host, and the client's key has not yet responded from there. The host may then
-   * belong to a third party.
+   * Whether a client supplied the link's address, and has not yet proved with its key that it is at that address. The
+   * address may then belong to a third party.
    */
   #isUnverified(link: Link): boolean {
     const { dependencies, policy } = this.#table;

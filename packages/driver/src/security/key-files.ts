@@ -50,16 +50,15 @@ export function readKeys(files: Files, paths: KeyPaths): Keys {
   const clusters = distinctClusters(peers);
   if (clusters.length > 0 && !clusters.includes(keyFile.cluster)) {
     const details = `clusterOfKey=${describeCluster(keyFile.cluster)} clustersInFile=${clusters.map(describeCluster)}`;
-    const problem = `the file has no key for the cluster of ${paths.securityKeyFile}: ${details}`;
+    const problem = `the file lists no key for the cluster that is named in ${paths.securityKeyFile}: ${details}`;
     throw new ConfigurationError(peersProblem(paths.securityPeersFile, [problem]));
   }
   return { ...keyFile, peers };
 }
 
-/** Reads the private key file. @throws ConfigurationError as `readKeys`. */
+/** Reads the private key file. @throws ConfigurationError if it is missing, malformed, or accessible to others. */
 export function readPrivateKey(files: Files, path: string): KeyFile {
-  // The file's group may have read access, because a mounted secret belongs to root, and the process reads it through
-  // the group.
+  // Group read access is allowed, because a mounted secret is owned by root and is read through its group.
   const advice =
     'other users have access to the private key. Run chmod 600 on the key file. For a Kubernetes Secret, set defaultMode: 0400 and an fsGroup';
   const text = readText(files, 'aeron.security.key.file', path, 0o037, advice);
@@ -130,7 +129,9 @@ export class KeyFileWatch {
       this.#logChanges(before.peers, peers);
       this.#hasInvalidLines = parsed.problems.length > 0;
       if (this.#hasInvalidLines) {
-        problems.push(withFields`${peersProblem(securityPeersFile, parsed.problems)}. These keys are not trusted.`);
+        problems.push(
+          withFields`${peersProblem(securityPeersFile, parsed.problems)}. The keys on these lines are not trusted.`,
+        );
       }
     }
     this.#report(problems);
@@ -184,8 +185,8 @@ export class KeyFileWatch {
 }
 
 /**
- * Detects that a file mounted into a container was replaced outside. The container then keeps seeing the old file,
- * whose link count is 0. The file is opened twice, because an ordinary file also shows a link count of 0 if it happens
+ * Detects that a file mounted into a container was replaced on the host. The container then keeps seeing the old file,
+ * whose link count is 0. The file is checked twice, because an ordinary file also has a link count of 0 if it happens
  * to be replaced while it is open.
  */
 function detectReplacedFiles(files: Files, setting: string, path: string): string[] {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The keys that one agent works with, and the rules for who may use a channel. */
+/** One agent's copy of the trusted security keys, and the rules for which peers may use a channel. */
 import type { Identity, KeyRole } from '@aeron/codecs/internal';
 import { decodeKey, encodeKey, fingerprintOf, type PeerEntry } from '@aeron/codecs/internal';
 import type { Cryptography, KeyPair } from '@aeron/core/internal';
@@ -7,7 +7,7 @@ import type { Keys } from './key-files.ts';
 import { OLD_TIMESTAMP_INTERVAL_MS } from './limits.ts';
 import { canonicalHost, concatBytes, encodeString, getInt32 } from './wire.ts';
 
-/** Who may be at the other end of a socket: the parameter `security` of its channel. */
+/** The kind of peer that may use a socket. It comes from the channel's `security` parameter. */
 export type Audience = 'members' | 'replicas' | 'clients' | 'replies';
 
 export interface SocketPolicy {
@@ -21,8 +21,8 @@ export interface SocketPolicy {
 }
 
 /**
- * Returns the reason why a peer with this role may not use a socket, or undefined if it may. A replica may receive
- * everything that members may. It may publish only to channels whose `security` parameter admits replicas.
+ * Returns the reason why a peer with this role may not use a socket, or undefined if it may. A replica may subscribe to
+ * the same channels as a member, but may publish only to channels whose `security` parameter admits replicas.
  */
 function roleRejection(role: KeyRole, { audience, isPublisher }: SocketPolicy): string | undefined {
   if (role === 'client' && audience !== 'clients') {
@@ -33,13 +33,13 @@ function roleRejection(role: KeyRole, { audience, isPublisher }: SocketPolicy): 
     : undefined;
 }
 
-/** The maximum number of revoked keys to keep, so that a rejection can name the key. */
+/** The maximum number of revoked keys to remember. They are kept so that a rejection message can name the key. */
 const REVOKED_MAX = 1024;
 
 /** A public key that is or was trusted. */
 export class PeerKey {
   readonly publicKey: Uint8Array;
-  /** A short id taken from the key, for the hints about which key is at a host. It is not unique. */
+  /** The first 4 bytes of the key. `SharedKeys` uses this id to record which key a host last used. It is not unique. */
   readonly id: number;
   readonly timestamps = new TimestampWindow();
   name = '';
@@ -61,7 +61,9 @@ export class PeerKey {
     this.id = getInt32(this.publicKey, 0);
   }
 
-  /** The key of mac1 in handshakes to this peer. */
+  /**
+   * The key for computing mac1, the first authentication code in a handshake message to this peer (as in WireGuard).
+   */
   get macKey(): Uint8Array {
     this.#macKey ??= this.#crypto.sha256(concatBytes(encodeString('mac1----'), this.publicKey));
     return this.#macKey;
@@ -87,7 +89,7 @@ export interface OwnKey {
 export class Keyring {
   /** Undefined before the first `update`. */
   ownKey: OwnKey | undefined;
-  /** Whether the peers file lists the driver's own key as that of a member or a replica. */
+  /** Whether the peers file lists this driver's key with the role `member` or `replica`. */
   isServer = false;
   readonly #crypto: Cryptography;
   readonly #isLocalHost: (host: string) => boolean;
@@ -96,8 +98,7 @@ export class Keyring {
   /** The driver's own key, if the peers file does not list it. */
   #unlistedKey: PeerKey | undefined;
   /**
-   * The keys of the members and replicas. They have a separate list, so that searching them does not mean scanning
-   * thousands of client keys.
+   * The keys of the members and replicas, listed separately so that a search need not scan thousands of client keys.
    */
   #servers: readonly PeerKey[] = [];
   #listedHosts = new Set<string>();
@@ -119,7 +120,7 @@ export class Keyring {
     const pair = this.#crypto.keyPair(decodeKey(privateKey));
     const ownKey = encodeKey(pair.publicKey);
     const before = this.#peers;
-    // A driver can talk to itself even if the peers file does not list its own key.
+    // Always trust this driver's key, so that the driver can connect to itself even if the peers file omits the key.
     const unlisted: PeerEntry = { role: 'member', key: ownKey, name: 'this-driver', cluster, addresses: [] };
     this.#peers = new Map();
     for (const { role, key, name, addresses } of [unlisted, ...peers]) {
@@ -160,7 +161,9 @@ export class Keyring {
     return this.#peers.get(key) ?? this.#revokedKeys.get(key);
   }
 
-  /** The keys that may respond at a host. */
+  /**
+   * Returns the keys to try in a handshake with `host`: those that are valid for that host and for the socket's policy.
+   */
   candidates(policy: SocketPolicy, host: string): PeerKey[] {
     const peers = policy.audience === 'clients' ? [...this.#peers.values()] : this.#servers;
     return peers.filter((peer) => this.rejection(peer, policy, [host], false) === undefined);
@@ -169,7 +172,7 @@ export class Keyring {
   /**
    * Checks whether a peer may use a socket.
    *
-   * @param hosts the host by which the driver knows the peer, and the host from which the peer's handshake came.
+   * @param hosts the peer's hosts: that of its link, and the source of its handshake. The key must be valid at each.
    * @returns the reason why the peer may not use the socket, or undefined if it may.
    */
   rejection(
@@ -191,7 +194,7 @@ export class Keyring {
     }
     if (sendsForClients && (audience === 'members' || audience === 'replicas')) {
       // A channel for members or replicas rejects a socket that sends on behalf of clients. Otherwise a client could
-      // name that channel for its replies, and so make a member write into that channel.
+      // give that channel as its response channel, and so make a member write into it.
       return 'the peer publishes with security=clients. A member needs security=replies to receive from it';
     }
     return hosts.every((host) => this.#isValidAt(peer, host))
@@ -200,8 +203,9 @@ export class Keyring {
   }
 
   /**
-   * Whether a key may be used from a host. A key that lists addresses is valid only at those addresses. At a listed
-   * address, only the keys that list that address are valid. This also applies to the driver's own key.
+   * Whether a key may be used from a host. A key with addresses in the peers file is valid only at those addresses. An
+   * address that appears in the peers file accepts only the keys listed with it. This also applies to the driver's own
+   * key.
    *
    * If the peers file has no line for the driver's own key, that key is valid only on this machine. So removing the
    * key's line locks out copies of the key on other machines.
@@ -214,9 +218,9 @@ export class Keyring {
   }
 }
 
-// Accepts each initiation of one key only once, by its timestamp. WireGuard keeps only the highest timestamp. Here, the
-// sockets of a driver start handshakes at the same time, and their initiations can arrive out of order. So a window of
-// the highest timestamps is kept, and any timestamp below the window counts as too old.
+// Replay protection for handshake initiations: accepts each timestamp from a key only once. WireGuard keeps only the
+// highest timestamp. Here, the sockets of a driver start handshakes at the same time, and their initiations can arrive
+// out of order. So a window of the highest timestamps is kept, and any timestamp below the window counts as too old.
 //
 // An initiation that is too old is either a replay, or its sender's clock was set back. Only a completed handshake can
 // tell which. So such an initiation occasionally gets a response, and the first data of the resulting session moves the
@@ -253,7 +257,7 @@ export class TimestampWindow {
   }
 
   /**
-   * Moves the window back to a timestamp that was too old, once the first data has proved that the initiation was not a
+   * If `timestamp` was too old, restarts the window there. Call this once data proves that the initiation was no
    * replay.
    */
   confirm(timestamp: number): void {

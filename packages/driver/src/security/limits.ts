@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The timers and bounds of transport security. Names in brackets are those of the WireGuard paper. ADR 120 explains the
- * differences.
+ * The timeouts and limits of transport security. A name in brackets, such as [Rekey-After-Time], is the name of the
+ * same value in the WireGuard paper. ADR 120 explains how this protocol differs from WireGuard.
  */
 
 /** Interval at which the timers are checked. */
 export const TICK_MS = 10;
 
-/** The initiator of a session renews it at this age [Rekey-After-Time]. */
+/** The side that initiated a session renews it when the session is this old [Rekey-After-Time]. */
 export const REKEY_AFTER_MS = 120_000;
-/** The responder renews a session at this age, if the initiator has not done so. */
+/** The responder renews a session when the session is this old, if the initiator has not renewed it yet. */
 export const RESPONDER_REKEY_AFTER_MS = 150_000;
-/** The keys of a session are erased at this age [Reject-After-Time]. */
+/** The keys of a session are erased when the session is this old [Reject-After-Time]. */
 export const REJECT_AFTER_MS = 180_000;
 /**
  * A session is renewed after this many datagrams [Rekey-After-Messages]. The number is lower than WireGuard's, because
@@ -24,10 +24,7 @@ export const REKEY_AFTER_DATAGRAMS = 2 ** 24;
  */
 export const REJECT_AFTER_DATAGRAMS = 2 ** 30 - 1;
 
-/**
- * A link responds to received data within this time. A link with nothing else to send sends an empty datagram.
- * WireGuard calls this limit Keepalive-Timeout.
- */
+/** A link responds to received data within this time, with an empty datagram if necessary [Keepalive-Timeout]. */
 export const KEEPALIVE_MS = 250;
 /** After this time without a response, the peer has probably lost the session, so a new handshake starts. */
 export const RESPONSE_TIMEOUT_MS = 1000;
@@ -39,23 +36,23 @@ export const LINK_IDLE_TIMEOUT_MS = 3000;
 /** The handshake retry backoff starts at `RETRY_MIN_MS`, and doubles up to `RETRY_MAX_MS` [Rekey-Timeout]. */
 export const RETRY_MIN_MS = 50;
 export const RETRY_MAX_MS = 500;
-/** The retry delay for an address that a client specified, and that has not responded yet. */
+/** The range of the handshake retry backoff for an address that a client specified, until that address responds. */
 export const UNVERIFIED_RETRY_MIN_MS = 1000;
 export const UNVERIFIED_RETRY_MAX_MS = 8000;
 /**
  * How long an initiator waits for the response to its initiation, and how long a responder waits for the first data.
  */
 export const HANDSHAKE_TIMEOUT_MS = 10_000;
-/** For this long, a retry resends the same initiation, so that neither side has to compute a new key agreement. */
+/** For this long, handshake retries resend the same initiation, so that neither side computes a new key agreement. */
 export const INITIATION_REUSE_MS = 3000;
 /**
- * The maximum number of responses for one initiation and its duplicates. After `retryHandshakeNow`, an initiator can
- * resend the initiation in every tick.
+ * The maximum number of responses to one initiation and its duplicates. It allows one response per tick, because
+ * `retryHandshakeNow` can make an initiator resend the initiation that often.
  */
 export const RESPONSES_MAX = INITIATION_REUSE_MS / TICK_MS;
-/** A peer that has never responded is reported after this time. */
+/** If a peer has never responded to a handshake, an error is reported after this time. */
 export const NO_RESPONSE_REPORT_MS = 10_000;
-/** The same timeout for members and replicas. It is longer, because they may start at different times. */
+/** Like `NO_RESPONSE_REPORT_MS`, but for members and replicas. Longer, because they may start at different times. */
 export const SERVER_NO_RESPONSE_REPORT_MS = 60_000;
 /** An initiation whose timestamp is older than its key's `TimestampWindow` gets a response at most this often. */
 export const OLD_TIMESTAMP_INTERVAL_MS = 1000;
@@ -63,7 +60,7 @@ export const OLD_TIMESTAMP_INTERVAL_MS = 1000;
 export const COOKIE_LIFETIME_MS = 120_000;
 export const KEY_FILE_CHECK_MS = 1000;
 
-/** The maximum number of datagrams that may wait for a link's first session. Aeron resends any that are dropped. */
+/** The maximum number of datagrams to queue until a link has a session. Aeron retransmits any that are dropped. */
 export const MAX_STAGED_DATAGRAMS = 8;
 export const SESSIONS_PER_LINK = 3;
 /**
@@ -75,8 +72,8 @@ export const SESSIONS_PER_KEY = 4096;
 export const INITIATIONS_PER_TICK = 4;
 
 /**
- * Limits on handshakes per second and agent. `COOKIELESS_RATE` is for handshakes without a cookie, `COOKIE_RATE` for
- * those with a cookie, and `ADDRESS_RATE` for those with a cookie from one address. `KEY_GUESS_RATE` limits the
+ * The maximum handshakes per second in each agent. `COOKIELESS_RATE` is for handshakes without a cookie, `COOKIE_RATE`
+ * for those with a cookie, and `ADDRESS_RATE` for those with a cookie from one address. `KEY_GUESS_RATE` limits the
  * initiations that the agent sends to guess a client's key.
  */
 export const COOKIELESS_RATE = 100;
@@ -84,26 +81,26 @@ export const COOKIE_RATE = 300;
 export const ADDRESS_RATE = 50;
 export const KEY_GUESS_RATE = 500;
 /**
- * The number of extra handshakes per second in each of two reserved budgets, which unknown peers can't use up. These
- * handshakes need a cookie. One budget is for the addresses of earlier peers, and the other for the UDP ports of
- * connected peers.
+ * The handshakes per second in each of two additional budgets that unknown peers can't use up. One budget is for
+ * addresses that had a session before, and the other is for the UDP ports of connected peers. These handshakes need a
+ * cookie.
  */
 export const RESERVED_RATE = 50;
 /** The burst size of each of the handshake rate limits above. */
 export const HANDSHAKE_BURST = 32;
 
 /**
- * How many initiations per second and agent have their mac1 checked (`CHECK_RATE`), and how many get a cookie
+ * The maximum initiations per second for which an agent checks mac1 (`CHECK_RATE`), and for which it sends a cookie
  * (`COOKIE_REPLY_RATE`). Further initiations are dropped unread.
  *
- * The addresses of earlier peers, and the UDP ports of connected peers, have separate budgets. So a flood from
- * elsewhere delays neither the renewal of a session nor a restarted peer.
+ * Addresses that had a session before, and the UDP ports of connected peers, have separate budgets. So a flood from
+ * elsewhere delays neither a session renewal nor the reconnection of a restarted peer.
  */
 export const CHECK_RATE = 10_000;
 export const COOKIE_REPLY_RATE = 2000;
 /**
- * The part of `CHECK_RATE` that one address and UDP port may use. That is enough for one socket that tries several keys
- * to find the right one.
+ * The share of `CHECK_RATE` that one source (address and UDP port) may use. That is enough for a remote socket that
+ * tries several keys to find this driver's key.
  */
 export const SOURCE_CHECK_RATE = KEY_GUESS_RATE;
 /**

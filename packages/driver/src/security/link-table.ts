@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The links and sessions of one socket: their creation and their expiry. */
+/** Creates and expires the links and sessions of one socket. A link is the socket's state for one remote socket. */
 
 import { type DatagramSocket, type SocketAddress, toError, withFields } from '@aeron/core/internal';
 import { describeSendFailure } from '../channels/socket-problem.ts';
@@ -25,7 +25,7 @@ export class LinkTable {
   readonly sessions = new Map<number, SecureSession>();
   /** The remote UDP ports of the peers that have established a session. */
   readonly peerPorts = new Set<number>();
-  /** The peer of a connected socket. */
+  /** The remote address, if the socket is connected. */
   connected: SocketAddress | undefined;
 
   constructor(
@@ -69,8 +69,8 @@ export class LinkTable {
   }
 
   /**
-   * Makes a link send with this session from now on. Call this method when the peer has proved that it has the
-   * session's keys.
+   * Makes `session` the session with which its link sends. Call this when the peer has proved that it has the session's
+   * keys.
    */
   establish(session: SecureSession): Link {
     const { dependencies } = this;
@@ -103,7 +103,7 @@ export class LinkTable {
       this.#sendEncrypted(link, session, bytes);
     }
     if (isInitiator && staged.length === 0) {
-      // send an empty datagram, because the responder uses the session only after the first data
+      // Send an empty datagram, because the responder starts to use a session only after it has received data on it.
       this.#sendEncrypted(link, session, new Uint8Array(0));
     }
     return link;
@@ -119,7 +119,7 @@ export class LinkTable {
     }
   }
 
-  /** Closes the sessions of peers that may no longer use this socket after a change of the trusted keys. */
+  /** Called when the trusted keys have changed. Closes the sessions of peers that may no longer use this socket. */
   onKeysChanged(): void {
     for (const session of this.sessions.values()) {
       const { peer, address, renews, peerSendsForClients } = session.info;
@@ -179,7 +179,9 @@ export class LinkTable {
     this.links.clear();
   }
 
-  /** Sends a datagram of the security layer. If the datagram is lost, a timer triggers a resend. */
+  /**
+   * Sends a datagram that the security layer itself created, such as a handshake. If it is lost, a timer resends it.
+   */
   send(bytes: Uint8Array, length: number, target: SocketAddress, mayFail = false): void {
     try {
       // Try twice, because an ICMP "port unreachable" makes the next send on a connected socket fail.

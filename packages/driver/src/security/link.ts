@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A socket's state for one remote socket: the link, and its sessions. The rules for when a link needs a handshake are
- * here, too.
+ * A link is a socket's state for one remote socket, including their sessions. This file also decides when a link needs
+ * a handshake.
  *
  * @hot
  */
@@ -19,16 +19,16 @@ import {
 import type { TransportKeys } from './noise.ts';
 import { COUNTER_OFFSET, canonicalHost, DATA_OFFSET, Kind, putHeader, putInt32 } from './wire.ts';
 
-/** The value of a time that is not set. */
+/** The value of a timestamp field that is not set. */
 export const NEVER = -1;
 
 export class Link {
-  /** The address by which the rest of the driver knows the peer. It never changes. */
+  /** The peer's original address, by which the rest of the driver identifies the peer. It never changes. */
   readonly name: SocketAddress;
   readonly host: string;
   /** True if this driver addressed the peer first, and false if the peer made the first contact. */
   readonly isOutbound: boolean;
-  /** Where the latest authentic datagram came from. */
+  /** The peer's current address: the source of the latest authenticated datagram. */
   address: SocketAddress;
   /** The link's sessions, newest last. Datagrams are accepted on all of them. */
   sessions: SecureSession[] = [];
@@ -42,20 +42,20 @@ export class Link {
   lastUseMs: number;
   /** The send time of the oldest datagram that the peer has not responded to yet. */
   awaitingReplySinceMs = NEVER;
-  /** When the first datagram arrived that this socket has not responded to yet. */
+  /** The arrival time of the oldest datagram that this socket has not responded to yet. */
   replyDueSinceMs = NEVER;
 
   /** The number of handshake attempts since the last completed handshake. */
   attemptCount = 0;
   firstAttemptMs = NEVER;
   nextAttemptMs = 0;
-  /** The keys that the current attempt still has to try. They are taken from the end of the array. */
+  /** The peer keys that the current handshake attempt has yet to try. They are taken from the end of the array. */
   candidates: PeerKey[] = [];
-  /** The index of the latest initiation for each key. */
+  /** For each peer key, the session index in the latest initiation that was sent to it. */
   readonly initiations = new Map<PeerKey, number>();
   cookie: Uint8Array | undefined = undefined;
   wasReported = false;
-  /** Whether the address may normally be unreachable. If so, a missing handshake response is not reported. */
+  /** Whether it is normal for this address to be unreachable. If so, a missing handshake response is not reported. */
   mayBeUnreachable = false;
   staged: { readonly bytes: Uint8Array; readonly atMs: number }[] = [];
 
@@ -68,8 +68,8 @@ export class Link {
   }
 
   /**
-   * Where initiations are sent. An outbound link uses its original address, so that a forged change of address can't
-   * also misdirect the handshakes that would restore the correct address.
+   * The address to which initiations are sent. An outbound link always uses the peer's original address. So even if an
+   * attacker forges an address change, the next handshake reaches the peer and restores the correct address.
    */
   get handshakeAddress(): SocketAddress {
     return this.isOutbound ? this.name : this.address;
@@ -96,7 +96,7 @@ export class Link {
     );
   }
 
-  /** Keeps a copy of a datagram until there is a session. @cold */
+  /** Queues a copy of a datagram, to be sent when the link has a session. @cold */
   stage(source: Uint8Array, offset: number, length: number, nowMs: number): void {
     this.staged.push({ bytes: Uint8Array.from(source.subarray(offset, offset + length)), atMs: nowMs });
     if (this.staged.length > MAX_STAGED_DATAGRAMS) {
@@ -127,7 +127,7 @@ export interface SessionInfo {
   readonly timestamp?: number;
   /** The peer's address during the handshake. */
   readonly address: SocketAddress;
-  /** The link whose session this link renews. */
+  /** The link whose session this session replaces, if any. */
   readonly renews: Link | undefined;
   readonly createdMs: number;
 }
@@ -187,8 +187,8 @@ export class SecureSession {
   }
 }
 
-// The replay window accepts each datagram counter of a session once, even out of order. Its bitmap is a ring of words,
-// as in RFC 6479.
+// Replay protection: accepts each datagram counter of a session only once, in any order. The bitmap of received
+// counters is a ring of 32-bit words, as in RFC 6479.
 
 const WORD_COUNT = 256;
 /** A datagram is rejected if its counter is more than this far behind the highest counter received. */
@@ -206,7 +206,7 @@ export class ReplayWindow {
     return this.highest - counter <= REPLAY_WINDOW_LENGTH && (word & (1 << (counter & 31))) === 0;
   }
 
-  /** Marks a counter as received. The counter must be fresh, and its datagram authenticated. */
+  /** Marks a counter as received. Call this only if `isFresh` returned true and the datagram was authenticated. */
   accept(counter: number): void {
     const words = this.#words;
     const last = counter >> 5;

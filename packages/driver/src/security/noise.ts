@@ -25,7 +25,7 @@ export interface TransportKeys {
 
 export interface Initiation {
   readonly message: Uint8Array;
-  /** Reads the handshake response. This function can be called again if a response was forged. */
+  /** Reads the handshake response. If the response was forged, this function can be called again with the next one. */
   readResponse(message: Uint8Array): { readonly payload: Uint8Array; readonly keys: TransportKeys } | undefined;
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Responds to the initiations that arrive at one socket. The cheapest checks come first. An initiation that fails a
- * check gets no response.
+ * Responds to the handshake initiations that arrive at one socket. The cheapest checks come first. An initiation that
+ * fails a check gets no response.
  */
 
 import { fingerprintOf } from '@aeron/codecs/internal';
@@ -32,9 +32,11 @@ import {
   RESPONSE_MAC1_OFFSET,
 } from './wire.ts';
 
-/** A response whose session waits for its first data. */
+/** A handshake response that was sent, but whose session has not received any data yet. */
 interface SentResponse {
-  /** The initiation that this responds to, without its mac2, which changes when the initiator gets a cookie. */
+  /**
+   * The initiation that was responded to. Its mac2 is omitted, because mac2 changes when the initiator gets a cookie.
+   */
   readonly initiation: Uint8Array;
   readonly response: Uint8Array;
   readonly session: SecureSession;
@@ -42,7 +44,7 @@ interface SentResponse {
 }
 
 export class HandshakeResponder {
-  /** The sent responses, keyed by the index in their initiation. */
+  /** The sent responses, keyed by the initiator's session index. */
   readonly #sentResponses = new Map<number, SentResponse>();
   readonly #table: LinkTable;
   readonly #initiator: HandshakeInitiator;
@@ -212,8 +214,8 @@ export class HandshakeResponder {
 
   /**
    * Whether to accept a client's initiation that was addressed to another port or host. Such an initiation may have
-   * come through a published container port. A relay attack looks the same, so it is accepted only with keys that are
-   * bound to a named cluster. See ADR 276.
+   * come through a published container port. A relay attack looks the same, so the initiation is accepted only if the
+   * keys are bound to a named cluster. See ADR 276.
    */
   #isPublished(own: OwnKey, { role }: Origin['peer']): boolean {
     const { isPublishedToClients } = this.#table.dependencies;
@@ -234,8 +236,8 @@ export class HandshakeResponder {
       return false;
     }
     const boundHost = canonicalHost(bound.address);
-    // Accept a target address that the peers file lists for this driver's key, even if the socket is bound to another
-    // one. The network may translate the address on the way. That includes loopback addresses, because containers
+    // Accept a target address that the peers file lists for this driver's key, even if the socket is bound to a
+    // different address, because NAT may be involved. This applies to loopback addresses too, because containers
     // publish their UDP ports on the host's loopback address.
     if (targetHost === boundHost || own.peer.hosts.includes(targetHost)) {
       return true;

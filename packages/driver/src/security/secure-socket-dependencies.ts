@@ -20,7 +20,7 @@ import { KEY_GUESS_RATE } from './limits.ts';
 import type { SharedKeys } from './shared-keys.ts';
 import { ANY_HOST, canonicalHost, concatBytes, encodeString, getInt32, LOOPBACK_HOST } from './wire.ts';
 
-/** Capacity for 64 datagrams of the default length, and for the largest datagram. */
+/** Large enough for a batch of 64 datagrams of the default length, or for one datagram of the maximum length. */
 const ENCRYPTED_LENGTH = 128 * 1024;
 const DECRYPTED_LENGTH = 65_536;
 const MAX_BATCH_SIZE = 64;
@@ -40,14 +40,14 @@ export interface SecurityDependencies {
   readonly isPortable: boolean;
   readonly onError: (error: Error) => void;
   readonly logger?: ComponentLogger;
-  /** The port mappings, each as `outside:inside`. */
+  /** The port mappings, each as `externalPort:localPort`, as in `docker run -p`. */
   readonly publishedPorts?: readonly string[];
   readonly isPublishedToClients?: boolean;
 }
 
 /**
- * Returns the Noise prologue. Through the prologue, the handshake authenticates the protocol version and the
- * initiation's header, and verifies that both key files name the same cluster.
+ * Returns the Noise prologue: data that must be identical on both sides for the handshake to succeed. It contains the
+ * protocol version, the initiation's header, and the cluster name from the key file.
  */
 export function prologueOf(header: Uint8Array, cluster: string): Uint8Array {
   return concatBytes(encodeString('aeron-ts udp 1'), header, encodeString(cluster));
@@ -132,10 +132,7 @@ export class SecureSocketDependencies {
     return this.#hosts.includes(host);
   }
 
-  /**
-   * Logs that a key was accepted. It does so only once for each address, although every agent establishes and renews
-   * its own sessions with that key.
-   */
+  /** Logs that a key was accepted, only once per key and address across all agents and session renewals. */
   onAccepted(peer: PeerKey, address: string): void {
     const isOwnDriver = peer === this.keyring.ownKey?.peer && this.isLocalHost(canonicalHost(address));
     if (isOwnDriver || peer.noticeCount >= NOTICES_PER_KEY) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A datagram socket that encrypts everything it sends, and delivers only what a trusted peer has encrypted. Without a
- * session it behaves like a network that loses datagrams, which Aeron repairs. Nothing is ever sent or delivered
- * without security.
+ * A datagram socket that encrypts everything it sends, and delivers only what a trusted peer has encrypted. While there
+ * is no session, datagrams may be dropped, and Aeron retransmits them as after any packet loss. Nothing is ever sent or
+ * delivered without security.
  *
  * @hot
  */
@@ -36,15 +36,15 @@ import {
 } from './wire.ts';
 
 /**
- * How many undelivered datagrams, such as handshakes or forgeries, one poll may skip. They do not count against the
- * poll's limit, since each of them would otherwise displace a real datagram. The value is high, because skipping a
- * datagram costs far less than the rest of a duty cycle. With a low value, a busy thread would fall behind a flood, and
- * its receive buffer would overflow.
+ * The maximum number of datagrams, such as handshakes or forgeries, that one poll may read without delivering them.
+ * They do not count against the poll's limit, since each of them would otherwise displace a real datagram. The value is
+ * high, because skipping a datagram costs far less than the rest of a duty cycle. With a low value, a busy thread would
+ * fall behind a flood, and its receive buffer would overflow.
  */
 const MAX_SKIPPED_PER_POLL = 2048;
 /**
- * How many skipped datagrams may be costly, because they were decrypted or are larger than `CHEAP_LENGTH_MAX`. Too many
- * would starve the thread's other sockets.
+ * The maximum number of costly datagrams that one poll may skip, so that the thread's other sockets don't starve. A
+ * datagram is costly if it had to be decrypted, or is longer than `CHEAP_LENGTH_MAX`.
  */
 const MAX_COSTLY_SKIPPED = 64;
 const CHEAP_LENGTH_MAX = 2048;
@@ -65,11 +65,11 @@ export class SecureSocket implements DatagramSocket {
   #arrivedCount = 0;
   #deliveredCount = 0;
   #decryptedCount = 0;
-  /** The costly datagrams of this poll. They include all delivered datagrams. */
+  /** How many datagrams in this poll were large or had to be decrypted. This includes every delivered datagram. */
   #costlyCount = 0;
   /**
-   * The number of datagrams skipped by the directly preceding polls that reached their limit. Callers repeat such a
-   * poll immediately, so this number also counts towards `MAX_SKIPPED_PER_POLL`.
+   * The number of datagrams that earlier polls skipped since the last poll that did not reach its delivery limit.
+   * Callers poll again at once after reaching the limit, so this number also counts towards `MAX_SKIPPED_PER_POLL`.
    */
   #skippedBefore = 0;
 
@@ -211,26 +211,26 @@ export class SecureSocket implements DatagramSocket {
     this.#socket.close();
   }
 
-  /** The peer with which the socket has a session. @cold */
+  /** Returns the key of the peer at this address, if the socket has a session with that peer. @cold */
   peerAt(address: SocketAddress): PeerKey | undefined {
     return this.#linksByTarget.get(address)?.current?.info.peer;
   }
 
   /**
-   * The name of the key that could decrypt a datagram sent to this address now. Undefined if the datagram would have to
-   * wait for a handshake.
+   * Returns the name of the peer key for which a datagram to this address would be encrypted now. Returns undefined if
+   * the datagram would have to wait for a handshake.
    */
   keyNameAt(address: SocketAddress): string | undefined {
     const session = this.#linkOf(address).current;
     return session?.canEncrypt(this.maxBatchSize) ? session.info.peer.name : undefined;
   }
 
-  /** Where a datagram for this address goes now. That changes when the peer's datagrams come from elsewhere. */
+  /** Returns the current address of the peer that is known as `address`. The two differ once the peer has moved. */
   destinationOf(address: SocketAddress): SocketAddress {
     return this.#linkOf(address).address;
   }
 
-  /** Skips the backoff between two handshake attempts, because the peer is about to listen. @cold */
+  /** Skips the backoff before the next handshake attempt. Use it when the peer is about to start listening. @cold */
   retryHandshakeNow(address: SocketAddress): void {
     this.#linkOf(address).nextAttemptMs = 0;
   }
@@ -256,7 +256,7 @@ export class SecureSocket implements DatagramSocket {
     return this.#initiator.pending.size > 0;
   }
 
-  /** Finds the link of a datagram that is about to be sent. */
+  /** Returns the link for a datagram that is about to be sent, and updates the link's activity timestamps. */
   #acquireLink(target: SocketAddress | undefined): Link {
     const link = this.#linkOf(this.#table.connected ?? target ?? throwNoTarget());
     const { nowMs } = this.#dependencies;
@@ -287,9 +287,9 @@ export class SecureSocket implements DatagramSocket {
   }
 
   /**
-   * Keeps the first datagrams of a batch until the link has a session. Once `MAX_STAGED_DATAGRAMS` datagrams are
-   * waiting, the rest are dropped. Otherwise a stream that runs at full speed to other destinations would be copied in
-   * full for this link. @cold
+   * Queues the first datagrams of a batch until the link has a session, and drops the rest once `MAX_STAGED_DATAGRAMS`
+   * are queued. Without that limit, this link would copy every datagram of a stream that runs at full speed to other
+   * destinations. @cold
    */
   #stageBatch(link: Link, source: Uint8Array, offset: number, lengths: Int32Array, count: number): void {
     let at = offset;
@@ -322,8 +322,8 @@ export class SecureSocket implements DatagramSocket {
   };
 
   /**
-   * Decrypts a datagram into `decrypted`. No state changes unless the datagram is authentic and new.
-   * @returns the datagram's link in that case.
+   * Decrypts a datagram into `decrypted`. Changes the session and link only if the datagram is authentic and no replay.
+   * @returns the datagram's link, or undefined if the datagram was rejected or closed the session.
    */
   #decrypt(bytes: Uint8Array, offset: number, length: number, address: string, port: number): Link | undefined {
     const { counters, decrypted } = this.#dependencies;
@@ -341,7 +341,7 @@ export class SecureSocket implements DatagramSocket {
       return undefined;
     }
     if (length <= CHEAP_LENGTH_MAX) {
-      this.#costlyCount++; // a larger datagram has been counted already
+      this.#costlyCount++; // `#onDatagram` has already counted longer datagrams as costly
     }
     if (
       !isInRange ||

@@ -64,7 +64,8 @@ export class SharedKeys {
   }
 
   /**
-   * Records which key was seen at a host, so that this key is tried first for that host. A wrong hint only costs time.
+   * Records the key that a host used, so that handshakes with that host try this key first. A wrong hint only costs
+   * time.
    */
   putHint(host: string, keyId: number): void {
     Atomics.store(this.#words, HINTS + slotOf(hashOf(host)), keyId);
@@ -76,8 +77,7 @@ export class SharedKeys {
 
   /**
    * Records that a message is being logged.
-   * @returns whether no agent has logged the message yet. Other messages can evict the record, and then the message
-   * counts as new again.
+   * @returns true if no agent has logged the message yet, or if another message has since overwritten its slot.
    */
   markLogged(text: string): boolean {
     const hash = hashOf(text);
@@ -99,7 +99,7 @@ function slotOf(hash: number): number {
 
 export type CounterName = keyof typeof SECURITY_COUNTERS;
 
-/** The state shared by the agents of a driver with keys. It can be sent to a thread. */
+/** The state that a driver's agents share when transport security is enabled. It can be sent to a worker thread. */
 export interface SharedSecurity {
   readonly paths: KeyPaths;
   readonly keyMemory: SharedArrayBuffer;

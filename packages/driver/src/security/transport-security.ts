@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Transport security for the sockets of one agent. It wraps the datagram API, so the protocol code does not know about
- * it. See ADR 120.
+ * Transport security for the sockets of one agent. It wraps the datagram API, so encryption is transparent to the
+ * protocol code. See ADR 120.
  */
 import { AeronError, type DatagramOptions, type Datagrams, NS_PER_MS, type Schedule } from '@aeron/core/internal';
 import type { ChannelSecurity } from '../channels/udp-channel.ts';
@@ -27,7 +27,7 @@ export class TransportSecurity {
   }
 
   /**
-   * Returns a source of sockets for a channel. The sockets are encrypted unless `security` is `off`.
+   * Returns a socket factory for a channel. The sockets are encrypted unless `security` is `off`.
    *
    * @param security the channel's `security` parameter; undefined for the default.
    * @param keyName if given, the name of the only key with which the sockets communicate.
@@ -61,7 +61,10 @@ export class TransportSecurity {
     }
   }
 
-  /** The time until the agent must run its next duty cycle. Only handshakes have short timers. */
+  /**
+   * Returns how long the agent may sleep before its next duty cycle. The time is short while a handshake is in
+   * progress.
+   */
   maxSleepNs(schedule: Schedule, slackNs: number): number {
     const tickNs = TICK_MS * NS_PER_MS;
     const mayIdle = !this.#isHandshaking && schedule.watches?.isWoken === true;

@@ -36,7 +36,7 @@ export const COOKIE_LENGTH = HEADER_LENGTH + COOKIE_SALT_LENGTH + MAC_LENGTH + A
 export interface InitiationPayload {
   /** Microseconds since the Unix epoch. It identifies the initiation. */
   readonly timestamp: number;
-  /** The receiver's index of the session that this one replaces; 0 if there is none. */
+  /** The responder's index for the session that the new session replaces, or 0 if there is none. */
   readonly previousIndex: number;
   /** Whether the initiator's socket sends on behalf of clients, which may have chosen the data and its destination. */
   readonly sendsForClients: boolean;
@@ -53,7 +53,7 @@ export interface ResponsePayload {
 
 /**
  * Encodes an initiation payload. The fields, each with its offset and its length in bytes, are: timestamp (0, 8),
- * previous index (8, 4), flag (12, 1), a zero byte (13, 1), port (14, 2), address (16, 16).
+ * previous index (8, 4), `sendsForClients` (12, 1), a zero byte (13, 1), port (14, 2), address (16, 16).
  */
 export function encodeInitiationPayload(payload: InitiationPayload): Uint8Array {
   const bytes = new Uint8Array(32);
@@ -77,7 +77,7 @@ export function decodeInitiationPayload(bytes: Uint8Array): InitiationPayload {
   };
 }
 
-/** Encodes a response payload: index (offset 0, 4 bytes), flag (offset 4, 1 byte), and 3 zero bytes. */
+/** Encodes a response payload: index (offset 0, 4 bytes), `sendsForClients` (offset 4, 1 byte), and 3 zero bytes. */
 export function encodeResponsePayload({ index, sendsForClients }: ResponsePayload): Uint8Array {
   const bytes = new Uint8Array(8);
   putInt32(bytes, 0, index);
@@ -132,11 +132,11 @@ export function putInt32(bytes: Uint8Array, at: number, value: number): void {
   bytes[at + 3] = value >> 24;
 }
 
-/** The start of an IPv4 address in the form of `canonicalHost`. */
+/** The prefix that `canonicalHost` gives to every IPv4 address. */
 export const IPV4_HOST = '00000000000000000000ffff';
-/** 0.0.0.0 and `::`, as results of `canonicalHost`. */
+/** Matches the wildcard addresses 0.0.0.0 and `::`, in the format of `canonicalHost`. */
 export const ANY_HOST = new RegExp(`^(${IPV4_HOST})?0+$`);
-/** The addresses of `isLoopback`, as results of `canonicalHost`. */
+/** Matches the loopback addresses (see `isLoopback`), in the format of `canonicalHost`. */
 export const LOOPBACK_HOST = new RegExp(`^(${IPV4_HOST}7f|0+1$)`);
 
 /** Normalises an IP address to the 32 hexadecimal digits of its IPv6 form, without the scope. */

@@ -19,7 +19,7 @@ import type { StreamOutput } from './stream-output.ts';
 /** Minimum interval between two SETUP frames. */
 const SETUP_INTERVAL_NS = 100_000_000;
 /**
- * While an address that a peer specified does not respond, the interval between SETUP frames doubles up to this time.
+ * The maximum backoff between SETUP frames to an address that an untrusted peer specified and that does not respond.
  */
 const MAX_SETUP_BACKOFF_NS = 1_600_000_000;
 /**
@@ -28,8 +28,8 @@ const MAX_SETUP_BACKOFF_NS = 1_600_000_000;
  */
 const JOIN_TIMEOUT_NS = 3 * SETUP_INTERVAL_NS;
 /**
- * A new destination gets a SETUP at this short interval, for `FAST_SETUP_DURATION_NS`. The reason is that a destination
- * is often added just before its receiver starts to listen.
+ * A new destination gets SETUP frames at this short interval for `FAST_SETUP_DURATION_NS`, because a destination is
+ * often added just before its receiver starts to listen.
  */
 const FAST_SETUP_INTERVAL_NS = 10_000_000;
 const FAST_SETUP_DURATION_NS = 500_000_000;
@@ -56,7 +56,7 @@ export class ConnectionSetup {
   isRequested = false;
   /** No SETUP is sent until this time. */
   suppressedUntilNs = Number.NEGATIVE_INFINITY;
-  /** The time of the next SETUP for new destinations; infinite if there are none. */
+  /** The time of the next SETUP to new destinations. Infinity if there are no new destinations. */
   nextFastSetupNs = Number.POSITIVE_INFINITY;
   readonly #output: StreamOutput;
   readonly #spec: SenderPublicationSpec;
@@ -68,7 +68,9 @@ export class ConnectionSetup {
   readonly #connectionTimeoutNs: number;
   readonly #isForPeer: boolean;
   readonly #backoffNs = new Backoff(SETUP_INTERVAL_NS, MAX_SETUP_BACKOFF_NS);
-  /** The current interval between unsolicited SETUP frames. It applies only if a peer specified the destination. */
+  /**
+   * The current interval between unsolicited SETUP frames. Used only if an untrusted peer specified the destination.
+   */
   #setupBackoffNs = 0;
   /** The time and stream position of the last unsolicited SETUP sent while no receiver was known to be joining. */
   #unsolicitedSetupNs = Number.NEGATIVE_INFINITY;
@@ -80,7 +82,7 @@ export class ConnectionSetup {
    */
   #joinDeadlineNs = Number.NEGATIVE_INFINITY;
   /**
-   * The position in a recent SETUP. The data from there on must be retained, even before the receiver's first status
+   * The stream position in a recent SETUP. Data from there on must be retained, even before the receiver's first status
    * message.
    */
   #setupPosition = 0;
@@ -102,12 +104,14 @@ export class ConnectionSetup {
     this.#isForPeer = spec.owner !== undefined && !isTrusted(spec.owner);
   }
 
-  /** Whether the connection setup has no work that needs polling in every pass. */
+  /** Whether the connection setup has no work that needs polling in every duty cycle. */
   get isIdle(): boolean {
     return (this.hasConnected || this.#isForPeer) && !this.isRequested && !this.#spec.spiesSimulateConnection;
   }
 
-  /** Sends a SETUP if one is due. A stream that has connected needs this only while `isRequested`. */
+  /**
+   * Sends a SETUP if one is due. Once the stream has connected, this call is needed only while `isRequested` is true.
+   */
   poll(now: CycleTime): void {
     if (this.isRequested || (!this.hasConnected && this.#maySendUnsolicited(now))) {
       this.#sendIfDue(now);
@@ -115,8 +119,8 @@ export class ConnectionSetup {
   }
 
   /**
-   * Starts to send SETUP frames to a new destination. A stream whose spies simulate a connection skips this, because
-   * such a stream must not be delayed for a receiver that may never come. A stream to an untrusted peer skips this too.
+   * Starts to send SETUP frames to a new destination. Does nothing if spies simulate a connection, because such a
+   * stream must not be delayed for a receiver that may never join. Also does nothing for a stream to an untrusted peer.
    */
   onDestinationAdded(now: CycleTime): void {
     if (!this.#isForPeer && !this.#spec.spiesSimulateConnection) {
@@ -169,8 +173,8 @@ export class ConnectionSetup {
   }
 
   /**
-   * Whether to report the error frame of a receiver that rejected the SETUP. The receiver sends an error frame for each
-   * SETUP, so at most one error is reported per connection timeout.
+   * Whether to report a receiver's rejection of the SETUP. The receiver rejects every SETUP with an error frame, so at
+   * most one rejection is reported per connection timeout.
    */
   takeRejection(now: CycleTime): boolean {
     const isDue = !this.hasConnected && now.ns >= this.#nextRejectionNs;
@@ -257,7 +261,7 @@ export class ConnectionSetup {
 
   /**
    * Whether an unsolicited SETUP is due. For an address that a peer specified, the interval grows, because the address
-   * may belong to a third party. That party must not get much more traffic than the peer has sent.
+   * may belong to a third party. This prevents an amplification attack on that party.
    */
   #tryAcquireUnsolicited(now: CycleTime): boolean {
     if (!this.#isForPeer) {

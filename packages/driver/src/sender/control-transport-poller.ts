@@ -62,7 +62,7 @@ export class ControlTransportPoller {
   };
 
   readonly #handler: DatagramHandler;
-  /** The endpoint and datagram being processed. */
+  /** The endpoint, source address and arrival time of the datagram that is being processed. */
   #endpoint: SendChannelEndpoint | undefined = undefined;
   #sourceAddress = '';
   #sourcePort = 0;
@@ -238,8 +238,8 @@ export class ControlTransportPoller {
     if (publication.isReceiverLive(idLow, idHigh) || publication.takeRejection()) {
       const destinationId =
         endpoint.destinations?.destinationIdOf(idLow, idHigh, this.#sourceAddress, this.#sourcePort) ?? NO_DESTINATION;
-      // If the conductor's queue is full, keep the receiver. The receiver repeats its error frame, and the error is
-      // reported then.
+      // Remove the receiver only if the error was queued for the conductor. Otherwise the receiver repeats its error
+      // frame, and the error is reported then.
       if (this.#outbox.offer(this.#publicationError(publication, error, destinationId))) {
         publication.removeReceiver(idLow, idHigh);
       }

@@ -22,13 +22,13 @@ import type { SenderCounters } from './sender-counters.ts';
 import type { StreamOutput } from './stream-output.ts';
 import { TermBatch } from './term-batch.ts';
 
-/** Maximum number of bytes per pass, so that lengths fit into int32. */
+/** The maximum number of bytes that one `send` call handles, so that lengths fit into an int32. */
 const MAX_WINDOW_LENGTH = 0x40000000;
 
 export interface DataSenderOptions {
   readonly log: Pick<LogBuffers, 'terms' | 'termLength' | 'initialTermId'>;
   readonly mtuLength: number;
-  /** The maximum number of datagram batches per publication and pass. A batch is one call of `sendBatch`. */
+  /** The maximum number of datagram batches per publication and duty cycle. A batch is one call of `sendBatch`. */
   readonly maxSendsPerPass: number;
   readonly output: StreamOutput;
   readonly counters: SenderCounters;
@@ -43,7 +43,7 @@ export interface DataSenderOptions {
 }
 
 export class DataSender {
-  /** Result of `send`: whether all published data was sent. */
+  /** Whether the last `send` call sent all published data. */
   isDrained = false;
   readonly #terms: readonly AtomicBuffer[];
   readonly #termLength: number;
@@ -56,7 +56,10 @@ export class DataSender {
   readonly #backPressureEvents: AtomicCounter;
   readonly #batch: TermBatch;
   readonly #cell = new Int64Cell();
-  /** The term of the next frame if the last `send` found no data; undefined if that term does not exist yet. */
+  /**
+   * The term buffer in which the next frame will appear. Set only if the last `send` found no more data, and did not
+   * stop at the end of a term.
+   */
   #awaitedTerm: AtomicBuffer | undefined = undefined;
   #awaitedOffset = 0;
   /** Whether data was sent since the last back-pressure event, so that each stall counts once. */
@@ -80,7 +83,9 @@ export class DataSender {
     return this.#awaitedTerm !== undefined && this.#awaitedTerm.getInt32(this.#awaitedOffset) <= 0;
   }
 
-  /** Sends data and advances the sender position, also over padding. @returns bytes sent, including headers. */
+  /**
+   * Sends data and advances the sender position past it and any padding. @returns the bytes sent, including headers.
+   */
   send(): number {
     const termLength = this.#termLength;
     const cell = this.#cell;

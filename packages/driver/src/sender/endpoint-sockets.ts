@@ -15,10 +15,10 @@ import type { SocketSource } from '../security/transport-security.ts';
 
 export interface EndpointSocketOptions {
   readonly channel: UdpChannel;
-  /** In bytes; 0 keeps the default of the operating system. */
+  /** The socket buffer lengths in bytes. 0 keeps the default of the operating system. */
   readonly sendBufferLength: number;
   readonly receiveBufferLength: number;
-  /** 0 keeps the default of the operating system. */
+  /** The time to live of multicast datagrams. 0 keeps the default of the operating system. */
   readonly multicastTtl: number;
   readonly isUnicastConnected: boolean;
   /** Selects a port for a channel with port 0. */
@@ -33,10 +33,9 @@ export class EndpointSockets {
   readonly data: DatagramSocket;
   /** Receives control frames. The same socket as `data`, except for multicast. */
   readonly control: DatagramSocket;
-  /** Whether the data socket is connected to the only destination. */
+  /** Whether the data socket is connected, which is possible only if it has a single destination. */
   readonly isConnected: boolean;
   readonly #membership: MulticastMembership | undefined;
-  /** Releases the selected port. */
   #release: () => void = () => undefined;
 
   /**
@@ -63,7 +62,7 @@ export class EndpointSockets {
     return this.data.state === 'open' && this.control.state === 'open';
   }
 
-  /** The first failure, if any. */
+  /** The error of the data socket or the control socket, if either has failed. */
   get failure(): Error | undefined {
     return failureOf(this.data) ?? failureOf(this.control);
   }
@@ -73,7 +72,7 @@ export class EndpointSockets {
     return this.control.localAddress;
   }
 
-  /** See `MulticastMembership.renew`. It does nothing for unicast. */
+  /** Renews the multicast group membership: see `MulticastMembership.renew`. Does nothing for unicast. */
   renewMembership(): Error | undefined {
     return this.#membership?.renew([this.control, this.data]);
   }
@@ -113,8 +112,8 @@ function unicastOptions(
   { channel, isUnicastConnected, onReadable, ...lengths }: EndpointSocketOptions,
   bind: SocketAddress,
 ): DatagramOptions {
-  // A channel with a `path-id` is not connected. Its receiver may have an endpoint to which there is no route, so
-  // connecting would fail.
+  // Don't connect the socket of a channel with a `path-id`. There may be no route to its receiver's endpoint, so
+  // connecting could fail.
   const hasOneDestination = channel.controlMode === 'none' && channel.hasExplicitEndpoint && channel.path === undefined;
   return {
     bind,

@@ -7,8 +7,8 @@
  *   its receiver. From then on the destination is identified by id and port. Such a destination never times out, but
  *   its name is resolved again if the receiver is inactive.
  * - A dynamic destination is added by a valid status message, is identified by receiver id and address, and is removed
- *   when the receiver is inactive. A receiver that has moved is a new destination. So no attacker can redirect the
- *   stream by sending from another address.
+ *   when the receiver is inactive. A receiver whose address has changed counts as a new destination, so an attacker
+ *   can't redirect the stream by sending from another address.
  *
  * @hot
  * @source aeron-driver/MultiSndDestination
@@ -18,10 +18,12 @@ import type { AtomicBuffer, AtomicCounter, Clock, SocketAddress } from '@aeron/c
 import { DESTINATION_TIMEOUT_NS } from '../channels/udp-channel.ts';
 import type { TermBatch } from './term-batch.ts';
 
-/** Maximum number of dynamic destinations per endpoint. Further receivers are added when others have left. */
+/**
+ * Maximum number of dynamic destinations per endpoint. Further receivers are ignored until a destination is removed.
+ */
 export const MAX_DYNAMIC_DESTINATIONS = 4096;
 const MAX_REMOVED_DESTINATIONS = 256;
-/** Result for a frame that came from no known destination. */
+/** The destination id for a frame that came from no known destination. */
 export const NO_DESTINATION = -1;
 
 /** The socket of the endpoint. Its methods never throw. */
@@ -35,9 +37,9 @@ export interface DestinationSocket {
 interface Destination {
   /** The client's id for this destination; `NO_DESTINATION` for a dynamic one. */
   readonly destinationId: number;
-  /** Endpoint string of the channel; empty for a dynamic destination. */
+  /** The `endpoint` parameter of the destination's channel. Empty for a dynamic destination. */
   readonly endpoint: string;
-  /** Undefined while the name can't be resolved. */
+  /** The resolved address. Undefined while the host name can't be resolved. */
   address: SocketAddress | undefined;
   receiverIdLow: number;
   receiverIdHigh: number;
@@ -57,7 +59,7 @@ export class MultiDestination {
   #startIndex = 0;
 
   /**
-   * @param clock a clock that returns the time of the current pass.
+   * @param clock a clock that returns the time of the current duty cycle.
    * @param countIndicator the counter `mdc-num-dest`, which shows the number of destinations.
    */
   constructor(mode: 'manual' | 'dynamic', clock: Clock, countIndicator: AtomicCounter | undefined) {
@@ -137,8 +139,8 @@ export class MultiDestination {
     }
     const destination = this.#destinations[index] as Destination;
     if (destination.address?.address === sourceAddress) {
-      // Only messages from the destination's address count as activity. If the receiver has moved, the destination then
-      // looks inactive, and resolving its name again may find the new address.
+      // Only messages from the destination's address count as activity. If the receiver's address has changed, the
+      // destination therefore becomes inactive, and its host name is resolved again.
       destination.lastActivityNs = this.#clock.nanoTime();
     }
     if (!destination.isReceiverIdKnown) {
@@ -197,7 +199,7 @@ export class MultiDestination {
   }
 
   /**
-   * Called when a name was resolved again.
+   * Updates the address of a destination after its host name was resolved again.
    *
    * @cold
    */
@@ -210,8 +212,8 @@ export class MultiDestination {
   }
 
   /**
-   * Calls the handler for each manual destination that is inactive. The next call for the same destination follows
-   * after another timeout.
+   * Calls the handler for each manual destination that is inactive. The handler is called at most once per
+   * `DESTINATION_TIMEOUT_NS` for each destination.
    *
    * @cold
    */

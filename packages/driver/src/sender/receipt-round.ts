@@ -6,7 +6,7 @@
  *
  * This implementation's receivers respond to a probe with a status message that covers all received data.
  *
- * Java and C receivers only return the RTT request. But the heartbeat makes them send a NAK if anything is missing.
+ * Java and C receivers only reply to the RTT request. But the heartbeat makes them send a NAK if anything is missing.
  * Therefore `NAK_FREE_REPLY_COUNT` replies without a NAK count as a receipt.
  */
 import { type LogBuffers, producerPosition, Receipts } from '@aeron/codecs/internal';
@@ -27,7 +27,7 @@ const MAX_PROBE_INTERVAL_NS = 10_000_000;
 const NAK_FREE_REPLY_COUNT = 25;
 /**
  * If a receiver announces end of stream after ignoring probes for this long, it counts as timed out. A receiver that
- * announces end of stream sooner has left voluntarily, so its missing data is not a delivery failure.
+ * announces end of stream sooner has unsubscribed, so its missing data is not a delivery failure.
  */
 const RECEIVER_TIMEOUT_NS = 2e9;
 
@@ -35,8 +35,8 @@ interface ProbedReceiver {
   readonly idLow: number;
   readonly idHigh: number;
   /**
-   * Whether the receiver's window reaches the position that needs a receipt. A receiver ignores heartbeats far beyond
-   * its window. So while this is false, the absence of NAKs proves nothing.
+   * Whether the receiver's window covers the position that is being confirmed. A receiver ignores heartbeats far beyond
+   * its window, so while this is false, the absence of NAKs proves nothing.
    */
   isInWindow: boolean;
   nakFreeReplyCount: number;
@@ -54,8 +54,8 @@ export interface ReceiptRequestsOptions {
 }
 
 /**
- * Serves the receipt requests that publishers write into the log. One round of probing serves all requests that were
- * made before the round started.
+ * Serves receipt requests, with which publishers ask whether the receivers have all data. Publishers write the requests
+ * into the log metadata. One round of probing serves all requests that were made before the round started.
  */
 export class ReceiptRequests {
   /** The current round of probing. Status messages, NAKs and RTT replies must be passed to this object. */
@@ -114,7 +114,10 @@ class ReceiptRound {
   isAbandoned = false;
   readonly #liveness: ReceiverLiveness;
   readonly #destinations: MultiDestination | undefined;
-  /** The receivers that have not acknowledged yet. Receivers that connect after the round started are not probed. */
+  /**
+   * The receivers that have not acknowledged the data yet. Receivers that connect after the round started are not
+   * probed.
+   */
   #receivers: ProbedReceiver[];
   #nextProbeNs = Number.NEGATIVE_INFINITY;
   readonly #backoffNs = new Backoff(FIRST_PROBE_INTERVAL_NS, MAX_PROBE_INTERVAL_NS);
@@ -153,7 +156,7 @@ class ReceiptRound {
 
   /**
    * Stops waiting for a receiver that has reached the position, or that announces end of stream. In the second case the
-   * receiver has the whole stream, or does not want the stream any more.
+   * receiver either has all the data, or has unsubscribed.
    */
   onStatusMessage({ receiverIdLow, receiverIdHigh, position, windowLength, isEndOfStream }: ReceiverReport): void {
     const receiver = this.#find(receiverIdLow, receiverIdHigh);

@@ -15,8 +15,7 @@ import type { SharedPublicationState } from '../shared/shared-publication-state.
 import type { FlowControl, ReceiverReport } from '../strategies/flow-control.ts';
 
 /**
- * Maximum number of tracked receivers per stream. Further ones make no difference, because the stream is connected
- * anyway.
+ * Maximum number of tracked receivers per stream. More need not be tracked, because the stream is connected either way.
  */
 export const MAX_LIVE_RECEIVERS = 4096;
 const INITIAL_CAPACITY = 4;
@@ -34,7 +33,7 @@ export class ReceiverLiveness {
   #lowestUntracked = Number.POSITIVE_INFINITY;
   #highestUntracked = Number.NEGATIVE_INFINITY;
   #count = 0;
-  /** Lower bound for the time of every receiver's last report. */
+  /** No tracked receiver's last status message is older than this time. */
   #oldestReportNs = 0;
 
   get hasReceivers(): boolean {
@@ -65,8 +64,8 @@ export class ReceiverLiveness {
   }
 
   /**
-   * Discards the positions of untracked receivers. A stream with a single receiver calls this for each status message,
-   * because the current receiver has replaced any earlier ones.
+   * Discards the positions of untracked receivers. A unicast stream calls this for each status message, because its
+   * current receiver has replaced any earlier ones.
    */
   evictInactive(): void {
     this.#lowestUntracked = Number.POSITIVE_INFINITY;
@@ -76,8 +75,8 @@ export class ReceiverLiveness {
   /**
    * Lowers `position` to the lowest position that a receiver has reported.
    *
-   * @param resendStart the lowest position that can still be resent. Inactive receivers below that position can't be
-   * repaired any more, and do not count.
+   * @param resendStart the lowest position that can still be resent. Inactive receivers below that position are
+   *   ignored, because their missing data can't be resent.
    */
   clampToSlowest(position: Int64Cell, resendStart: Int64Cell): void {
     if (this.#highestUntracked < resendStart.value) {
@@ -180,8 +179,8 @@ export interface StreamReceiversOptions {
 }
 
 /**
- * Handles the receivers' reports for one stream. It is the only writer of the sender limit, and of the shared state
- * that tells the conductor about the receivers.
+ * Handles the receivers' status messages for one stream. It is the only writer of the sender limit, and of the shared
+ * state that tells the conductor about the receivers.
  */
 export class StreamReceivers {
   readonly liveness = new ReceiverLiveness();
@@ -235,7 +234,7 @@ export class StreamReceivers {
     this.#flowControl.onSetupTriggered(report);
   }
 
-  /** Called for a SETUP that a receiver requested. */
+  /** Called when the sender sends a SETUP that a receiver requested. */
   onSetupSent(): void {
     this.#limit.getInto(this.#cell);
     this.#cell.value = this.#flowControl.onSetupSent(this.#cell.value, this.#clock.coarseNanoTime());

@@ -2,7 +2,8 @@
 /**
  * The paths that receivers opened to this driver. A publication with a `path-id` sends from the socket at which that id
  * arrived, to the address from which the id came. So the publication's datagrams pass every NAT and firewall that the
- * receiver's probes have passed. The receiver's half is receiver/path-keepalive.ts. Runs in the sender. See ADR 276.
+ * receiver's probes have passed. The receiver's counterpart is receiver/path-keepalive.ts. Runs in the sender. See ADR
+ * 276.
  *
  * A source address can be forged. So a path is validated as in QUIC: the path's address gets little traffic until the
  * receiver there has echoed a random number. That challenge is an RTT measurement for stream 0 and session 0.
@@ -26,8 +27,8 @@ import { socketAddress } from '../security/link.ts';
 import { SecureSocket } from '../security/secure-socket.ts';
 
 /**
- * A route is the address of this driver to which the receiver sends its probes. A path may switch to another route once
- * its current route has been inactive for this long. By then, two probes have failed to arrive.
+ * A path may switch to another route once its current route has been inactive for this long, which means two missed
+ * probes. A route is one of this driver's addresses, to which the receiver sends its probes.
  */
 const ROUTE_TIMEOUT_NS = 2.5 * PATH_PROBE_INTERVAL_NS;
 /**
@@ -36,21 +37,19 @@ const ROUTE_TIMEOUT_NS = 2.5 * PATH_PROBE_INTERVAL_NS;
  */
 export const MAX_UNUSED_PATHS = 16_384;
 /**
- * For each new path, the table checks this many unused ones, so that inactive paths are removed faster than new paths
- * are added.
+ * The number of unused paths that are checked for each new path, so that inactive paths are removed faster than new
+ * ones are added.
  */
 const SWEEP_COUNT = 2;
 /**
- * The anti-amplification limit: an unvalidated address gets at most this many bytes per byte of its status messages.
+ * The anti-amplification limit: the bytes that may be sent to an unvalidated address, per status message byte received
+ * from it.
  */
 const AMPLIFICATION = 3;
-/**
- * The maximum credit of an address that has not responded yet. The credit is the number of bytes that may be sent to
- * that address.
- */
+/** The maximum credit of an unvalidated address. The credit is the number of bytes that may be sent to that address. */
 const MAX_CREDIT_LENGTH = 4096;
 
-/** The path to one receiver. `User` is the endpoint whose publications send along it. */
+/** The path to one receiver. `User` is the type of the send endpoint that uses the path. */
 export class ReplyPath<User> {
   readonly name: string;
   /** The name of the receiver's security key. It is empty if the channel uses no keys. */
@@ -61,8 +60,8 @@ export class ReplyPath<User> {
   /** The socket at which the receiver's probes arrive. Undefined until the receiver has made contact. */
   socket: DatagramSocket | undefined = undefined;
   /**
-   * The receiver's address. Undefined until the receiver has made contact, and also after another receiver has taken
-   * this address.
+   * The receiver's address. Undefined until the first probe arrives, and after another receiver has taken over the
+   * address.
    */
   address: SocketAddress | undefined = undefined;
   /**
@@ -86,8 +85,8 @@ export class ReplyPath<User> {
   }
 
   /**
-   * The address to send to. With encryption the value is undefined unless the current session at that address uses the
-   * receiver's key, because peers with different keys share the socket.
+   * The address to send to. With encryption, peers with different keys share the socket, so this is undefined unless
+   * the current session at that address uses the receiver's key.
    */
   get target(): SocketAddress | undefined {
     const { socket, address } = this;
@@ -146,7 +145,7 @@ export class ReplyPaths<User> {
     return this.#byName.size;
   }
 
-  /** Returns the path for a new endpoint. The receiver may make contact before or after this call. @cold */
+  /** Assigns a path to a new endpoint. The receiver's first probe may arrive before or after this call. @cold */
   take(keyName: string, id: bigint, user: User): ReplyPath<User> {
     const path = this.#getOrCreate(keyName, id);
     path.user = user;
@@ -206,7 +205,7 @@ export class ReplyPaths<User> {
   /** Validates the path at this address, if the frame echoes its challenge. @cold */
   onEcho(address: string, port: number, frame: RttMeasurementFlyweight): void {
     const path = this.#bySource.get(address)?.get(port);
-    // A host that reflects each datagram unchanged does not count as responding.
+    // An unchanged copy of the challenge, as an echo server would send, does not validate the path.
     if (path !== undefined && !path.hasResponded && !frame.replyFlag) {
       path.hasResponded = frame.echoTimestampNs === path.nonce;
     }
@@ -232,14 +231,15 @@ export class ReplyPaths<User> {
       try {
         socket.send(buffer.bytes, 0, RTT_MEASUREMENT_BLOCK_LENGTH, target);
       } catch {
-        // A forged address may have no route. The next status message repeats the challenge, as after any other loss.
+        // Sending can fail if the address is forged and unroutable. The next status message triggers a new challenge.
       }
     }
   }
 
   /**
    * Whether to move the path to the new address from which a probe came. The path moves if the probe took the path's
-   * current route, because a NAT has then changed its mapping. The path also moves if the current route is inactive.
+   * current route: a new source address on the same route means that a NAT has changed its mapping. The path also moves
+   * if the current route is inactive.
    *
    * A direct route to this socket's address is preferred to one through a load balancer, but only while the path is
    * unused, so that a running stream stays on a route that works.

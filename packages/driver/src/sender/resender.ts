@@ -35,7 +35,9 @@ import { type NakRange, type Resend, RetransmitHandler } from './retransmit-hand
 import type { SenderCounters } from './sender-counters.ts';
 import type { StreamOutput } from './stream-output.ts';
 
-/** After this many retransmissions of one range, small datagrams are used. Ordinary loss rarely needs so many. */
+/**
+ * After this many retransmissions of one range, it is resent in small datagrams. Ordinary loss rarely needs this many.
+ */
 const FULL_RESEND_COUNT = 3;
 /**
  * A range counts as stuck once it has been requested for this long. A receiver that gets no packets times out after 10
@@ -45,7 +47,7 @@ const STUCK_RANGE_NS = 11_000_000_000;
 /** A range counts as repaired if no receiver has requested it in this time. */
 const REPAIRED_RANGE_NS = 2_000_000_000;
 
-/** How often the conductor is told the position below which no receiver needs the data any more. */
+/** How often the sender tells the conductor the lowest position that may still need to be resent. */
 const RESEND_START_INTERVAL_NS = 50_000_000;
 
 export interface LossRepairOptions extends Omit<DataSenderOptions, 'maxSendsPerPass'> {
@@ -130,15 +132,19 @@ export class LossRepair {
     const slowest = this.#neededPosition;
     slowest.value = Number.POSITIVE_INFINITY;
     liveness.clampToSlowest(slowest, this.#resender.start);
-    // A receiver itself discards data that ends more than half a term ahead of its subscribers. If no live receiver is
-    // behind the range, the position of the one that sent the NAK is unknown.
+    // Warn only if the slowest receiver would accept the range: a receiver discards data that ends more than half a
+    // term ahead of its subscribers. If no live receiver is behind the range, the position of the NAK's sender is
+    // unknown.
     const isAwaited = slowest.value <= start && start + length <= slowest.value + log.termLength / 2;
     if (length > SMALL_DATAGRAM_BYTES && isAwaited) {
       outbox.onError(largeDatagramsWarning(spec, length, output.endpoint.channel.uri));
     }
   }
 
-  /** Sends the delayed retransmissions that are due. @returns whether `poll` must be called again in the next pass. */
+  /**
+   * Sends the delayed retransmissions that are due. @returns whether `poll` must be called again in the next duty
+   * cycle.
+   */
   poll(now: CycleTime): boolean {
     const { isActive } = this.#retransmits;
     if (isActive) {
@@ -184,7 +190,7 @@ class Resender {
   readonly #output: StreamOutput;
   readonly #counters: SenderCounters;
   readonly #scanner = new TermScanner();
-  /** Distance behind the sender position within which the log has not been cleaned. */
+  /** How far behind the sender position data can be resent. The log is not yet cleaned within this distance. */
   readonly #windowLength: number;
   /** The start positions (low 32 bits) of the most recently resent ranges, and how many times each was resent. */
   readonly #starts = new Int32Array(MAX_OPEN_GAPS);
@@ -202,7 +208,7 @@ class Resender {
     this.#windowLength = resendWindowLength(log.termLength);
   }
 
-  /** Raises `start` past the data that is too far behind the sender position to be resent for any NAK. */
+  /** Raises `start` to at most `#windowLength` behind the sender position, because older data is never resent. */
   followSender(sent: Int64Cell): void {
     this.start.value = Math.max(this.start.value, sent.value - this.#windowLength);
   }

@@ -25,7 +25,7 @@ interface RetransmitAction {
 export interface RetransmitOptions {
   readonly delayNs: number;
   readonly lingerNs: number;
-  /** Maximum number of concurrent actions of a group. */
+  /** The maximum number of concurrent retransmissions of a stream to a group. */
   readonly maxResend: number;
   readonly hasGroupSemantics: boolean;
   readonly onOverflow: () => void;
@@ -57,7 +57,7 @@ export class RetransmitHandler {
     }));
   }
 
-  /** Whether a retransmission is delayed or lingering. */
+  /** Whether any retransmission is waiting for its delay, or was just sent and still suppresses duplicate NAKs. */
   get isActive(): boolean {
     return this.#activeCount > 0;
   }

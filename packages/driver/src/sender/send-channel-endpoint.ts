@@ -39,7 +39,7 @@ import { TermBatch } from './term-batch.ts';
  * this may process one datagram for each publication.
  */
 const MAX_CONTROL_DATAGRAMS_PER_POLL = 16;
-/** After this many retransmitted bytes, the remaining control datagrams of an endpoint wait for the next pass. */
+/** Once an endpoint has retransmitted this many bytes in a pass, its remaining control datagrams wait for the next. */
 export const MAX_RETRANSMIT_LENGTH_PER_POLL = 256 * 1024;
 
 export interface SendChannelEndpointOptions extends SenderShared {
@@ -70,8 +70,8 @@ export class SendChannelEndpoint implements DestinationSocket {
   readonly acceptsPaths: boolean;
   isOpen = false;
   /**
-   * The reply path of a channel with a `path-id`. Once the receiver has opened the path, the path is used instead of
-   * this endpoint's own socket and the channel's address.
+   * The reply path, if the channel has a `path-id`. Once the receiver has opened the path, data is sent along it,
+   * instead of from this endpoint's socket to the channel's address.
    */
   readonly #path: ReplyPath<SendChannelEndpoint> | undefined;
   readonly #publications: SenderPublication[] = [];
@@ -89,7 +89,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   #isDisconnected = false;
   #lastResolutionNs: number;
   #lastErrorNs = Number.NEGATIVE_INFINITY;
-  /** A scratch batch for loss simulation: the datagrams between two dropped ones. */
+  /** A scratch batch for loss simulation. It holds a run of consecutive datagrams that are not dropped. */
   readonly #part: TermBatch;
   #receivedCount = 0;
   #receivedBytes: Uint8Array | undefined = undefined;
@@ -152,7 +152,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     return this.sockets.data.maxBatchSize;
   }
 
-  /** Sends a batch of datagrams. @returns how many were accepted, counted from the first. */
+  /** Sends a batch of datagrams. @returns how many leading datagrams of the batch were accepted. */
   sendBatch(buffer: AtomicBuffer, offset: number, batch: TermBatch): number {
     return this.#sendBatch(buffer, offset, batch, undefined);
   }
@@ -200,22 +200,22 @@ export class SendChannelEndpoint implements DestinationSocket {
   /**
    * Delivers the control datagrams that have arrived. Stops at a maximum number of datagrams or of retransmitted bytes.
    *
-   * @param counters count the retransmitted bytes.
+   * @param counters the sender's counters, which track the retransmitted bytes.
    * @returns bytes received.
    */
   poll(handler: DatagramHandler, counters: SenderCounters): number {
     const lengthBefore = counters.retransmittedLength;
     const control = this.sockets.control;
     let bytesReceived = 0;
-    // The limit grows with the number of publications, because each publication adds status messages and makes a pass
-    // longer.
+    // The limit grows with the publication count, because more publications mean more status messages per pass.
     const streamCount = this.acceptsPaths ? counters.publicationCount : this.#publications.length;
     const limit = Math.max(MAX_CONTROL_DATAGRAMS_PER_POLL, streamCount);
     for (let i = 0; i < limit; i++) {
       const countBefore = this.#receivedCount;
       const length = control.poll(handler, 0, 1);
       bytesReceived += length;
-      const hasReceived = this.#receivedCount !== countBefore; // count datagrams, not bytes: one may be empty
+      // compare datagram counts, not bytes, because a datagram may be empty
+      const hasReceived = this.#receivedCount !== countBefore;
       if (!hasReceived && length === 0) {
         return bytesReceived;
       }
@@ -227,7 +227,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     return bytesReceived;
   }
 
-  /** Wraps a received datagram. @returns the same buffer object while the transport reuses its memory. */
+  /** Counts and wraps a received datagram. The wrapper is reused for as long as the transport passes the same array. */
   onDatagram(bytes: Uint8Array): AtomicBuffer {
     this.#receivedCount = (this.#receivedCount + 1) | 0;
     return this.#receivedBytes === bytes && this.#receivedBuffer !== undefined
@@ -269,7 +269,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     const { streamId, sessionId, owner } = publication.spec;
     const isReused = this.#publicationsByStream.size > 0 && this.isOpen && this.#address.port !== 0;
     if (isReused && owner === undefined && this.destinations === undefined) {
-      // A new stream must not inherit the backoff of an earlier stream, whose receiver may have been restarting.
+      // A new stream must not inherit the handshake backoff of an earlier one, whose receiver may have been restarting.
       this.retryHandshakesNow([this.#address]);
     }
     let bySession = this.#publicationsByStream.get(streamId);
@@ -298,7 +298,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   }
 
   /**
-   * Requests a new name resolution for destinations whose receivers are inactive.
+   * Asks the conductor to re-resolve the host names of destinations whose receivers are inactive.
    *
    * @cold
    */
@@ -323,13 +323,13 @@ export class SendChannelEndpoint implements DestinationSocket {
     );
     if (isInactive || this.#isDisconnected) {
       this.#lastResolutionNs = nowNs;
-      // While disconnected, treat any resolved address as changed.
+      // While disconnected, omit the old address, so that the conductor treats any resolved address as changed.
       this.#requestResolution(NO_DESTINATION, channel.endpointText, this.#isDisconnected ? undefined : this.#address);
     }
   }
 
   /**
-   * Called when the address of a name has changed. A connected socket needs some time to reconnect; see
+   * Called when a host name resolves to a new address. A connected socket then reconnects asynchronously; see
    * `isReconnectPending`.
    *
    * @cold
@@ -408,7 +408,7 @@ export class SendChannelEndpoint implements DestinationSocket {
       : this.destinations.sendBatch(this, buffer, offset, batch);
   }
 
-  /** Asks the loss generator about each datagram, and sends the datagrams between two dropped ones together. */
+  /** Applies simulated loss to each datagram, and sends each run of surviving datagrams as one batch. */
   #sendUndropped(buffer: AtomicBuffer, offset: number, batch: TermBatch, address: SocketAddress | undefined): number {
     const part = this.#part;
     const target = address ?? this.#address;

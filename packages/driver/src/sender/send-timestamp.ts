@@ -3,7 +3,7 @@
  * Writes the send timestamp (`channel-snd-ts-offset`, ns since the Unix epoch) into the first frame of a datagram, if
  * that frame starts a message and is long enough. Like Java Aeron, this code writes directly into the mapped term.
  *
- * The wall clock has a resolution of 1 ms. The monotonic clock adds the ns.
+ * The wall clock has a resolution of 1 ms. The sub-millisecond part comes from the monotonic clock.
  *
  * @hot
  */
@@ -19,7 +19,7 @@ import {
 import type { AtomicBuffer, Clock } from '@aeron/core/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
 
-// These are local constants, because reading a global takes microseconds inside the test runner's context.
+// Cached in local constants, because reading a global such as `Math` takes microseconds under the test runner.
 const { floor, min } = Math;
 
 const TIMESTAMP_LENGTH = 8;
@@ -45,7 +45,8 @@ export class SendTimestamp {
     if (length < DATA_HEADER_BLOCK_LENGTH || buffer.getUint16(offset + DATA_HEADER_TYPE_OFFSET) !== FrameType.DATA) {
       return;
     }
-    const frameLength = buffer.getInt32(offset + DATA_HEADER_FRAME_LENGTH_OFFSET); // 0 in a heartbeat
+    // the frame length is 0 in a heartbeat
+    const frameLength = buffer.getInt32(offset + DATA_HEADER_FRAME_LENGTH_OFFSET);
     const isBegin = (buffer.getUint8(offset + DATA_HEADER_FLAGS_OFFSET) & DATA_HEADER_BEGIN_FLAG) !== 0;
     if (isBegin && this.#frameOffset + TIMESTAMP_LENGTH <= min(frameLength, length)) {
       this.#putEpochNs(buffer, offset + this.#frameOffset);
@@ -53,8 +54,8 @@ export class SendTimestamp {
   }
 
   /**
-   * Writes the time in ns as an int64. The epoch ms times 10^6 has more bits than a number holds exactly, so the
-   * product is computed in parts of 16 and 32 bits.
+   * Writes the Unix time in ns as an int64. That value exceeds `Number.MAX_SAFE_INTEGER`, so it is computed in parts of
+   * 16 and 32 bits.
    */
   #putEpochNs(buffer: AtomicBuffer, offset: number): void {
     const epochMs = this.#clock.epochMs();

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Executes the conductor's commands to the sender: open and close endpoints, add and remove publications and
- * destinations. Each endpoint and publication is a job of the sender. A failed command is reported to the conductor and
- * changes nothing.
+ * destinations. Each endpoint and publication runs as a job in the sender's schedule. A failed command is reported to
+ * the conductor and changes nothing.
  *
  * @source aeron-driver/SenderProxy
  */
@@ -342,7 +342,7 @@ export class SenderCommands {
     if (destinations === undefined || destinations.mode !== 'manual') {
       throw new AeronError(
         'AERON',
-        withFields`send channel endpoint has no manual destinations: endpointId=${endpointId}`,
+        withFields`cannot change destinations, because the send endpoint does not exist or lacks control-mode=manual: endpointId=${endpointId}`,
       );
     }
     return destinations;

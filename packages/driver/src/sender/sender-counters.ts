@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The system counters that the sender updates. They are accessed by id, so this works in any thread. Counters that
- * other agents update, too, use an atomic add. The others use a plain add and a release store.
+ * The system counters that the sender updates. They are accessed by id, so any thread can use them. Counters that other
+ * agents also update use an atomic add. The rest use a plain add and a release store.
  *
  * @hot
  */
@@ -24,13 +24,15 @@ export class SenderCounters {
   readonly conductorProxyFails: AtomicCounter;
   readonly resolutionChanges: AtomicCounter;
   readonly unsolicitedSetupsThrottled: AtomicCounter;
-  /** The number of the sender's short sends. After a short send, the sender polls the control sockets immediately. */
+  /**
+   * The number of sends that a socket did not fully accept. After one, the sender polls the control sockets at once.
+   */
   shortSendCount = 0;
-  /** Bytes of data and heartbeats in the current pass. */
+  /** The bytes of data and heartbeats sent in the current pass. */
   passLength = 0;
   /** The number of publications in this sender. */
   publicationCount = 0;
-  /** Retransmitted bytes since the start. Used to limit the retransmissions in one pass. */
+  /** The total bytes retransmitted since the sender started. Used to limit the retransmissions in one pass. */
   retransmittedLength = 0;
   readonly #shortSends: AtomicCounter;
   readonly #invalidPackets: AtomicCounter;

@@ -49,12 +49,12 @@ import { HEARTBEAT_INTERVAL_NS, Heartbeats, StreamFrames } from './stream-frames
 import type { StreamOutput } from './stream-output.ts';
 
 /**
- * How often an idle stream that is polled checks the timeouts of its receivers. A stream that is not polled checks them
- * when it sends a heartbeat.
+ * How often an idle stream checks its receivers' timeouts, if its job is polled in every pass. A job that relies on
+ * wake-ups checks them when it sends a heartbeat.
  */
 export const IDLE_CHECK_INTERVAL_NS = 10_000_000;
 
-/** Holds a position for the duration of one call, so that reading it allocates nothing. */
+/** A scratch cell for reading a position without allocating. Its value is valid only within one call. */
 const cell = new Int64Cell();
 
 export interface SenderPublicationOptions extends SenderShared {
@@ -80,7 +80,7 @@ export class SenderPublication {
   readonly output: StreamOutput;
   /** Time of the last status message or SETUP request; -Infinity before the first one. */
   lastStatusMessageNs = Number.NEGATIVE_INFINITY;
-  /** Session id and time of the last reported RSP_SETUP. */
+  /** The session id and time of the last RSP_SETUP frame that was reported to the conductor. */
   responseSessionId = 0;
   responseSetupNs = Number.NEGATIVE_INFINITY;
   readonly #log: LogBuffers;
@@ -99,19 +99,13 @@ export class SenderPublication {
   readonly #wakes: StreamWakes;
   readonly #slackNs: number;
   readonly #reportStepLength: number;
-  /**
-   * Tells the conductor that the first receiver has connected. This field is set to undefined once the conductor has
-   * been told.
-   */
+  /** Tells the conductor that the first receiver has connected. Set to undefined once that has succeeded. */
   #onConnected: SenderPublicationOptions['onConnected'] | undefined;
   /** Until this time, `doWork` only checks for new data, unless a control frame arrives. */
   #nextCheckNs = Number.NEGATIVE_INFINITY;
   /** Bytes sent since the conductor was last woken. */
   #unreportedLength = 0;
-  /**
-   * Whether no data can be sent until a control frame arrives. A pass can then skip reading the log, which would cause
-   * a cache miss.
-   */
+  /** Whether no data can be sent until a control frame arrives. If so, skip reading the log, to avoid a cache miss. */
   #isSendBlocked = false;
 
   constructor(options: SenderPublicationOptions) {
@@ -236,7 +230,7 @@ export class SenderPublication {
     if (mustPoll) {
       job.poll();
     }
-    // A heartbeat time in the past means that heartbeats are not being sent at present, so wait a whole interval.
+    // If the heartbeat deadline is in the past, heartbeats are currently not being sent, so wait a full interval.
     let dueNs =
       heartbeatNs < now.ns ? now.ns + job.schedule.alignedNs(HEARTBEAT_INTERVAL_NS, this.#slackNs) : heartbeatNs;
     if (this.#setup.suppressedUntilNs >= now.ns) {
@@ -279,7 +273,7 @@ export class SenderPublication {
     this.#wake();
   }
 
-  /** Called when a receiver requests a SETUP. This neither changes the limit nor connects the stream. */
+  /** Called when a receiver requests a SETUP. This neither changes the sender limit nor connects the stream. */
   onSetupRequested(report: ReceiverReport, sourceAddress: string, sourcePort: number): void {
     if (this.#state.isEndOfStream) {
       return;
@@ -338,7 +332,7 @@ export class SenderPublication {
     this.#receivers.onError(receiverId, groupTag);
   }
 
-  /** Whether to report an error frame of a receiver that rejected the SETUP. */
+  /** Called for an error frame that rejects the SETUP. @returns whether to report the rejection to the conductor. */
   takeRejection(): boolean {
     return this.#setup.takeRejection(this.#clock.now);
   }
@@ -347,7 +341,7 @@ export class SenderPublication {
     return this.#receivers.liveness.contains(idLow, idHigh);
   }
 
-  /** Removes the receiver without waiting for its timeout. The conductor sees this after the next idle pass. */
+  /** Removes the receiver without waiting for its timeout. The conductor notices after the next pass without data. */
   removeReceiver(idLow: number, idHigh: number): void {
     this.#wake();
     this.#receivers.liveness.remove(idLow, idHigh);

@@ -6,7 +6,7 @@ import type { DriverEvents } from '../status/driver-events.ts';
 import type { SenderCounters } from './sender-counters.ts';
 
 export interface SenderShared {
-  /** The time of this pass. */
+  /** The cached time of the current pass. */
   readonly clock: CachedClock;
   readonly schedule: Schedule;
   readonly counters: SenderCounters;

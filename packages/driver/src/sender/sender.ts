@@ -36,9 +36,7 @@ export class Sender implements Agent {
   readonly #events: DriverEvents;
   readonly #wakes: StreamWakes;
   readonly #onCommand: (command: SenderCommand) => void;
-  /**
-   * Whether this pass reads the control sockets. Undefined until the job of the first control socket runs in the pass.
-   */
+  /** Whether this pass reads the control sockets. Undefined until the first control socket's job decides it. */
   #isPollDue: boolean | undefined = undefined;
   #shortSendsBefore = 0;
   #passesSincePoll = 0;
@@ -123,8 +121,8 @@ export class Sender implements Agent {
   }
 
   /**
-   * Reads the control socket of an endpoint. If the thread polls instead of being woken, and is busy sending, the
-   * socket is read only in some passes. That saves system calls.
+   * Reads the control socket of an endpoint. To save system calls, a thread that busy-polls skips this read in some
+   * passes while it has data to send.
    */
   #poll(endpoint: SendChannelEndpoint): number {
     const { now } = this.schedule;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The control frames of one stream: SETUP, heartbeat, and replies to round-trip measurements. Constant fields are
- * written once, the others before each use. `Heartbeats` decides when a heartbeat is sent. Runs in the sender.
+ * written once, and the other fields before each send. `Heartbeats` decides when a heartbeat is sent. Runs in the
+ * sender.
  *
  * @hot
  */
@@ -49,8 +50,8 @@ const NO_CORRELATION = -1;
 /** Idle time after which a heartbeat is sent. */
 export const HEARTBEAT_INTERVAL_NS = 100_000_000;
 /**
- * While a stream stays idle, its heartbeat interval doubles. The interval's upper limit is this time multiplied by the
- * driver's publication count. See docs/internals/transport.md#loss-and-flow-control.
+ * While a stream stays idle, its heartbeat interval doubles, up to this time multiplied by the driver's publication
+ * count. See docs/internals/transport.md#loss-and-flow-control.
  */
 const HEARTBEAT_INTERVAL_PER_STREAM_NS = 1_000_000;
 const MAX_HEARTBEAT_INTERVAL_NS = 1_000_000_000;
@@ -127,7 +128,7 @@ export class StreamFrames {
     return this.#output.send(this.#buffer, HEARTBEAT_START, DATA_HEADER_BLOCK_LENGTH);
   }
 
-  /** Asks all receivers for a reply. @cold */
+  /** Sends a round-trip time request, to which all receivers reply. @cold */
   sendRttRequest(): void {
     Object.assign(this.#rtt, { flags: RTT_MEASUREMENT_REPLY_FLAG, echoTimestampNs: 0n, receiverId: 0n });
     this.#output.send(this.#buffer, RTT_START, RTT_MEASUREMENT_BLOCK_LENGTH);
@@ -160,7 +161,7 @@ export interface HeartbeatsOptions extends StreamFramesOptions {
  * ended.
  */
 export class Heartbeats {
-  /** A heartbeat is due after this time. */
+  /** The time after which the next heartbeat is sent. */
   dueNs = Number.NEGATIVE_INFINITY;
   readonly #spec: SenderPublicationSpec;
   readonly #metadata: LogBuffers['metadata'];
@@ -197,7 +198,7 @@ export class Heartbeats {
     if (bytesSent !== DATA_HEADER_BLOCK_LENGTH) {
       this.#counters.onShortSend();
     }
-    // Keep the full heartbeat rate while a receiver may still have to join, or to see the end of the stream.
+    // Don't back off while a receiver may still need a heartbeat to join, or to see the end of the stream.
     const mayBackOff = hasReceivers && flags === HeartbeatFlags.ALIVE && !this.#spec.isMulticastSemantics;
     const backoffNs = Math.min(
       2 * this.#intervalNs,

@@ -12,7 +12,7 @@ import type { EndpointSockets } from './endpoint-sockets.ts';
 import type { MultiDestination } from './multi-destination.ts';
 import type { TermBatch } from './term-batch.ts';
 
-/** A `SendChannelEndpoint`, reduced to the members that its publications use. */
+/** The part of `SendChannelEndpoint` that its publications use. */
 export interface OutputEndpoint {
   readonly channel: UdpChannel;
   readonly sockets: EndpointSockets;
@@ -59,7 +59,7 @@ export class StreamOutput {
     return this.endpoint.sockets.data.burstLength;
   }
 
-  /** Sends a batch of datagrams. @returns how many were accepted; fewer than all is a short send. */
+  /** Sends a batch of datagrams. @returns how many were accepted. Fewer than `batch.count` is a short send. */
   sendBatch(buffer: AtomicBuffer, offset: number, batch: TermBatch): number {
     if (!this.isResponse) {
       return this.endpoint.sendBatch(buffer, offset, batch);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A batch: consecutive datagrams of a term that one call can send. Each consists of whole committed frames up to the
- * MTU. Padding ends a batch, because the next frame is in another term. The object is refilled for each batch. Runs in
- * the sender.
+ * Consecutive datagrams from one term, which one call can send. Each datagram consists of complete committed frames, up
+ * to the MTU. A padding frame ends the batch, because the next frame is in another term. The object is refilled for
+ * each batch. Runs in the sender.
  *
  * @hot
  */

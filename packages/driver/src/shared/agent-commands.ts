@@ -13,12 +13,12 @@ import type { PublicationParams } from '../rules/publication-params.ts';
 
 /** The id that represents an absent counter. */
 export const NO_COUNTER = -1;
-/** `destinationId` for the endpoint itself instead of one of its destinations. */
+/** The `destinationId` that refers to the endpoint itself, rather than to one of its destinations. */
 export const ENDPOINT_ITSELF = -1;
 /** The maximum number of commands per pass. The limit keeps commands from delaying an agent's other work. */
 export const COMMAND_DRAIN_LIMIT = 1;
 
-/** Lengths of socket buffers, bytes; 0 for the default of the operating system. */
+/** Socket buffer lengths in bytes; 0 means the operating system's default. */
 export interface SocketBufferLengths {
   readonly socketSendBufferLength: number;
   readonly socketReceiveBufferLength: number;
@@ -52,7 +52,7 @@ export interface SenderPublicationSpec extends PublicationParams {
   readonly senderLimitCounterId: number;
   readonly senderBackPressureCounterId: number;
   readonly senderNaksReceivedCounterId: number;
-  /** Counter `fc-receivers`, or -1. */
+  /** The id of the counter `fc-receivers`, or -1 if there is none. */
   readonly flowControlReceiversCounterId: number;
   /** The `fc` parameter, or undefined for the configured strategy. */
   readonly flowControl: string | undefined;
@@ -71,17 +71,14 @@ export type SenderCommand =
       readonly endpointId: number;
       readonly destinationId: number;
       readonly uri: string;
-      /** Undefined if the name is unknown. */
+      /** The resolved address; undefined if the host name could not be resolved. */
       readonly address: SocketAddress | undefined;
     }
   | {
       readonly kind: 'remove-send-destination';
       readonly endpointId: number;
       readonly uri: string;
-      /**
-       * The address that the URI resolves to. The address is needed because the destination may have been added under
-       * another name.
-       */
+      /** The address that the URI resolves to. It identifies a destination that was added under another host name. */
       readonly address?: SocketAddress | undefined;
     }
   | { readonly kind: 'remove-send-destination-by-id'; readonly endpointId: number; readonly destinationId: number }
@@ -126,8 +123,8 @@ export interface ReceiverImageSpec extends ImageSetup {
   readonly isReliable: boolean;
   readonly initialWindowLength: number;
   /**
-   * The maximum window of congestion control. A duplicate packet counts as activity of its transport only if the packet
-   * is at most this far behind the position of the last status message.
+   * The maximum window of congestion control. A duplicate packet proves that its transport is alive only if it is at
+   * most this many bytes behind the position of the last status message.
    */
   readonly maxWindowLength: number;
 }
@@ -202,7 +199,7 @@ export type ConductorCommand =
   | { readonly kind: 'publication-released'; readonly registrationId: number }
   | { readonly kind: 'image-released'; readonly correlationId: number }
   | ({ readonly kind: 'create-image' } & ImageSetup)
-  /** No packets were received within the re-resolution interval, so the name must be resolved again. */
+  /** No packets were received within the re-resolution interval, so the host name must be resolved again. */
   | {
       readonly kind: 're-resolve';
       readonly side: 'send' | 'receive';
@@ -211,9 +208,9 @@ export type ConductorCommand =
       readonly endpoint: string;
       readonly address: SocketAddress | undefined;
     }
-  /** Requests the address of a `path-to`. The response is `path-resolved`. */
+  /** Requests the resolution of a host name in a channel's `path-to` parameter. The response is `path-resolved`. */
   | { readonly kind: 'resolve-path'; readonly target: string; readonly isRepeated: boolean }
-  /** The address of the endpoint has changed. `isConnected`: whether the new address is reachable. */
+  /** The endpoint's socket has tried to reconnect to a new address. `isConnected` says whether that succeeded. */
   | { readonly kind: 'send-endpoint-moved'; readonly endpointId: number; readonly isConnected: boolean }
   /** An ERR frame from an active receiver. */
   | {
@@ -236,7 +233,7 @@ export type ConductorCommand =
     }
   /** A response publication is connected, so that RSP_SETUP frames can stop. */
   | { readonly kind: 'response-connected'; readonly responseCorrelationId: number }
-  /** An agent's error, for the error log, which only the conductor writes. */
+  /** Forwards an agent's error to the conductor, which is the only writer of the error log. */
   | ({ readonly kind: 'agent-error'; readonly role: string } & ErrorData);
 
 // The commands from the conductor to the native-resource agent, and the responses. Plain data, because the agents can
@@ -273,10 +270,7 @@ export type NativeResourceCommand =
 
 /** Native-resource agent → conductor. */
 export type NativeResourceResponse =
-  /**
-   * `result` is the channel or the address. The field is missing in the response to a log request, and for a name that
-   * can't be resolved.
-   */
+  /** `result` is the resolved channel or address. It is missing for `create-log`, and for an unresolvable name. */
   | { readonly kind: 'done'; readonly requestId: number; readonly result?: UdpChannel | SocketAddress | undefined }
   /** The request failed. The error code and the message are for the client. */
   | { readonly kind: 'failed'; readonly requestId: number; readonly errorCode: number; readonly message: string };

@@ -17,12 +17,12 @@ import {
 } from '@aeron/core/internal';
 import { cncFileLength, cncLengths, type DriverConfig } from '../config/driver-config.ts';
 
-/** The heartbeat of a driver that has shut down. */
+/** The heartbeat timestamp that marks a driver as shut down. */
 const NO_HEARTBEAT = -1;
 
 /**
- * Creates the file with all metadata except the version. Its disk space is reserved, because writing to a mapping on a
- * full disk crashes the process.
+ * Creates the file with all metadata except the version. The file is preallocated, because writing to a sparse mapping
+ * on a full disk crashes the process.
  *
  * @throws AeronError STORAGE_SPACE, FILE_ACCESS.
  */
@@ -47,7 +47,7 @@ function reserve(mapper: FileMapper, path: string, length: number): MappedFile {
     return mapper.create(path, length, { sparse: false });
   } catch (error) {
     if (isAeronError(error, 'STORAGE_SPACE')) {
-      const advice = 'enlarge the file system, or use another one for aeron.dir';
+      const advice = 'enlarge the file system, or set aeron.dir to a directory on another file system';
       throw new AeronError('STORAGE_SPACE', `${error.message}: ${advice}`, { cause: error });
     }
     throw error;

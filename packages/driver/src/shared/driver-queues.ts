@@ -64,8 +64,8 @@ const RECEIVING_AGENTS: Readonly<Record<keyof QueueContents, WaitQueueName>> = {
 };
 
 /**
- * Creates the queues between threads. After this call, a command or a stream's progress wakes the thread that must
- * handle it.
+ * Creates the queues between threads. It also enables wake-ups, so that a command or a stream's progress wakes the
+ * thread that must handle it.
  */
 export function threadQueues(memory: DriverQueueMemory, { stateMemory, wakeFile }: AgentResources): DriverQueues {
   signalStreamWakes(stateMemory, wakeFile);
@@ -90,8 +90,8 @@ export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
   }
 
   /**
-   * Sends an error to the conductor, for the error log. `isRepeated` means that the error will occur again, so it may
-   * be dropped while the queue is full.
+   * Sends an error to the conductor, for the error log.
+   * @param isRepeated true if the error will recur, so that it may be dropped while the queue is full.
    */
   onError(error: unknown, isRepeated = false): void {
     const command: ConductorCommand = { kind: 'agent-error', role: this.#role, ...errorToData(error) };
@@ -102,7 +102,7 @@ export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
     }
   }
 
-  /** Logs an explanation if an invalid packet is a handshake from a driver with transport security. */
+  /** If an invalid packet is really a handshake from a driver with transport security, logs an error that says so. */
   onInvalidPacket(bytes: Uint8Array, offset: number, length: number, address: string, nowNs: number): void {
     if (isInitiation(bytes, offset, length)) {
       this.#dropReporter ??= new DropReporter((error) => this.onError(error, true));

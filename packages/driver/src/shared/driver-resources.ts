@@ -31,16 +31,16 @@ export interface AgentResources {
   /** The resolved settings. */
   readonly config: DriverConfig;
   readonly platform: Platform;
-  /** Code that replaces parts of the driver. */
+  /** Application code that replaces parts of the driver, such as flow control. */
   readonly suppliers: DriverSuppliers;
   /** The counters in the mapped CnC file. Only the conductor allocates counters. */
   readonly counters: CounterMemory;
   readonly resolverCounterIds: ResolverCounterIds;
   /** Undefined for a driver without security keys. */
   readonly security?: SharedSecurity | undefined;
-  /** One slot for each publication and image; see shared-state/. */
+  /** The state that the agents share, with one slot for each publication and image. See state-table.ts. */
   readonly stateMemory: SharedArrayBuffer;
-  /** Undefined if this platform can't wake sleeping threads. */
+  /** The file through which sleeping threads are woken. Undefined if this platform can't wake them. */
   readonly wakeFile?: WakeFile | undefined;
   /**
    * Counts an error (system counter 15), records it in the error log, and passes it to the application. Never throws.
@@ -53,7 +53,10 @@ export interface AgentResources {
 
 /** The resources that the conductor gets. */
 export interface DriverResources extends AgentResources {
-  /** Commands from clients. The conductor is the only consumer, and writes the heartbeat. */
+  /**
+   * The ring buffer of commands from clients. The conductor is its only consumer, and writes the driver heartbeat to
+   * it.
+   */
   readonly toDriver: ManyToOneRingBuffer;
   /** Events to all clients. The conductor is the only transmitter. */
   readonly toClients: BroadcastTransmitter;
@@ -63,10 +66,10 @@ export interface DriverResources extends AgentResources {
   readonly lossReport: LossReport;
   /** Limits of the operating system for socket buffers. */
   readonly socketBufferLimits: SocketBufferLimits;
-  /** Updates system counters 26 and 27. Called once per duty cycle of the conductor. */
+  /** Updates the conductor's cycle time counters (system counters 26 and 27). Called once per duty cycle. */
   readonly conductorDutyCycle: DutyCycleTracker;
   readonly validateTermination: TerminationValidator;
-  /** Whether the CnC file is no longer where clients look for it. The path may belong to another driver then. */
+  /** Whether the CnC file was deleted or replaced. If so, its path may now belong to another driver. */
   readonly isDirectoryRemoved?: () => boolean;
   /** Called for each allowed termination request. The callback returns immediately; the driver closes later. */
   readonly onTerminationRequested: () => void;

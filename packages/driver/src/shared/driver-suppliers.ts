@@ -16,22 +16,22 @@ import type { FlowControlSupplier } from '../strategies/create-flow-control.ts';
 import type { EndpointLoss } from '../strategies/loss-generator.ts';
 
 // Application code that replaces parts of the driver. Code can't be sent to another thread. So the setting
-// `suppliersModule` names a module, which each thread of the driver loads. A driver without its own threads also
-// accepts the functions themselves.
+// `suppliersModule` names a module, which each thread of the driver loads. If the driver runs in the caller's thread,
+// the functions can also be passed directly.
 
-/** Decides whether a client may terminate the driver. @param token sent by the client. */
+/** Decides whether a client may terminate the driver. @param token the token in the client's termination request. */
 export type TerminationValidator = (aeronDirectory: string, token: Uint8Array) => boolean;
 
-/** Each function is called in the thread of the agent that needs it. */
+/** Functions that replace parts of the driver. Each is called in the thread of the agent that needs it. */
 export interface DriverSuppliers {
   /** Creates the flow control of a publication. */
   readonly flowControl?: FlowControlSupplier;
   /** Creates the congestion control of an image. */
   readonly congestionControl?: CongestionControlSupplier;
   readonly nameResolver?: NameResolverSupplier;
-  /** Simulated loss of a send channel endpoint. */
+  /** Creates the simulated packet loss of a send channel endpoint. */
   readonly sendEndpointLoss?: (channel: UdpChannel) => EndpointLoss;
-  /** Simulated loss of a receive channel endpoint. */
+  /** Creates the simulated packet loss of a receive channel endpoint. */
   readonly receiveEndpointLoss?: (channel: UdpChannel) => EndpointLoss;
   readonly validateTermination?: TerminationValidator;
 }
@@ -65,14 +65,14 @@ export async function loadSuppliers({
   return suppliers;
 }
 
-// The functions through which a driver reports to the process that launched it. They may run in another thread than the
-// driver.
+// The callbacks through which a driver reports to the code that launched it. They may run in a different thread from
+// the driver.
 
 export interface DriverHooks {
   /** Called for errors that were not reported to a client. They are already counted and recorded in the error log. */
   readonly onError: ErrorHandler;
   readonly logger: ComponentLogger;
-  /** Called when a client has requested termination and is allowed to. */
+  /** Called when a client has requested termination, and the termination validator has allowed it. */
   readonly onTerminationRequested: () => void;
   readonly validateTermination: TerminationValidator;
 }

@@ -40,7 +40,7 @@ interface NetworkResources<Command, Config> extends ScheduleDependencies {
 }
 
 export interface SenderResources extends NetworkResources<SenderCommand, SenderConfig> {
-  /** Returns a number that no peer can guess. */
+  /** Returns a random int32 that peers can't predict. */
   readonly randomInt32: () => number;
   readonly flowControlSupplier?: FlowControlSupplier | undefined;
 }

@@ -9,18 +9,18 @@ import { type Files, isRemoved, type OpenFile, type Platform } from '@aeron/core
 
 export const LOCK_FILE = 'driver.lock';
 /**
- * An entry that belongs to the file system rather than the driver. The entry exists if the directory is a mount point.
+ * A directory entry that belongs to the file system, not to the driver. It exists if the directory is a mount point.
  */
 export const LOST_AND_FOUND = 'lost+found';
 
-/** Contents of the lock file. The file is empty until a driver has taken over the directory. */
+/** The possible contents of the lock file. The file is empty until a driver has taken over the directory. */
 const KEPT_MARKER = Buffer.from('kept\n');
 const TEMPORARY_MARKER = Buffer.from('temporary\n');
-/** Matches the suffix of names from `randomAeronDirectory`. No later driver is started in such a directory. */
+/** Matches the suffix of names from `randomAeronDirectory`. Such a directory is never reused by another driver. */
 const RANDOM_SUFFIX = /^-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 /**
- * The error codes with which deleting an empty directory may fail although nothing is wrong: the directory is a mount
- * point, or its parent is not writable for this process.
+ * Error codes that are ignored when an empty directory is deleted. They mean that it is a mount point, or that this
+ * process can't write to its parent.
  */
 const UNDELETABLE_DIRECTORY_CODES: ReadonlySet<unknown> = new Set(['EBUSY', 'EROFS', 'EACCES']);
 
@@ -62,8 +62,7 @@ export class OwnedDirectory {
   }
 
   /**
-   * Calls `release` on behalf of a driver in another thread of this process. That thread gets no chance to do so when
-   * the process exits.
+   * Calls `release` on behalf of a driver in another thread, which can't run its own cleanup when the process exits.
    */
   static releaseForThread(files: Files, path: string): void {
     ignoringErrors(() => {
@@ -95,11 +94,11 @@ export class OwnedDirectory {
   }
 
   /**
-   * Deletes the directory if the directory is temporary, and otherwise only the logs. If the directory was removed in
-   * the meantime, its path may now belong to another driver, so nothing is deleted. Idempotent.
+   * Deletes the directory if the directory is temporary, and otherwise only its log buffer files. If the directory was
+   * removed in the meantime, its path may now belong to another driver, so nothing is deleted. Idempotent.
    *
    * @param hasStarted whether the driver has started. If not, even a permanent directory is deleted, because a CnC file
-   * without a version would make other drivers wait.
+   *   without a version would make other drivers wait.
    */
   release(hasStarted = true): void {
     if (this.#isReleased) {
@@ -168,7 +167,7 @@ export function removeIfAbandoned(files: Files, path: string): void {
   ignoringErrors(() => {
     const lockPath = `${path}/${LOCK_FILE}`;
     // Try the lock only if the lock file's length marks the directory as temporary. A driver that is just starting has
-    // an empty lock file, and must not find its lock taken by this check.
+    // an empty lock file, and would fail to start if this check held the lock.
     const isOwn = files.canonical(lockPath) === lockPath && files.isOwnedByOtherUser?.(path) !== true;
     if (!isOwn || files.length(lockPath) !== TEMPORARY_MARKER.length) {
       return;

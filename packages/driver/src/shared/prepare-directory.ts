@@ -47,7 +47,7 @@ import {
   removeAbandonedDirectories,
 } from './owned-directory.ts';
 
-/** The files and directories of a driver. */
+/** The names of the files and subdirectories that may exist in a driver's directory. */
 const DRIVER_ENTRIES: ReadonlySet<string> = new Set([
   'cnc.dat',
   'loss-report.dat',
@@ -65,7 +65,7 @@ const DELETE_HINT = 'delete the directory, or set aeron.dir.delete.on.start=true
  * `driver-tool terminate`.
  */
 const ACTIVE_HINT =
-  'stop that driver (send SIGTERM to that process), or use a different directory for this driver (aeron.dir)';
+  'stop that driver (send SIGTERM to that process), or use a different directory for the new driver (aeron.dir)';
 /** The advice when another driver holds the directory, but has not written its process id yet. */
 const STARTING_HINT = 'that driver is still starting. Use a different directory for this driver (aeron.dir)';
 
@@ -80,7 +80,7 @@ function killedHint(driverTimeoutMs: number): string {
 
 export interface PrepareOptions {
   readonly logger: ComponentLogger;
-  /** Aborts waiting for another driver that is starting. */
+  /** Aborts the wait for another driver that is starting in the same directory. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -109,8 +109,7 @@ export async function prepareDirectory(
       preparation.logger.log('DIRECTORY_EXISTS', `${path} exists`);
     }
     withFileErrors(path, 'delete', () => checkNoForeignFiles(files, path));
-    // A directory of another user is deleted and created again, because that user could otherwise replace the driver's
-    // files.
+    // If another user owns the directory, delete and recreate it. That user could otherwise replace the driver's files.
     const isForeign = files.isOwnedByOtherUser?.(path) === true;
     if (isForeign && !config.dirDeleteOnStart) {
       await inspectOldDriver(platform, config, preparation, 'unknown');
@@ -133,8 +132,8 @@ export async function prepareDirectory(
 }
 
 /**
- * Throws if the directory has files that are not a driver's, and no cnc.dat. So a wrong aeron.dir does not make the
- * driver delete the user's files.
+ * Throws if the directory contains unknown files and no cnc.dat, so that a wrong aeron.dir can't make the driver delete
+ * the user's files.
  */
 function checkNoForeignFiles(files: Files, directory: string): void {
   const foreignNames = files.list(directory).filter((name) => !DRIVER_ENTRIES.has(name));

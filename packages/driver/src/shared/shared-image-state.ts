@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The state that the conductor's and the receiver's half of an image share, in one slot of shared memory. Each field
- * has one writer.
+ * The state of an image that the conductor and the receiver share, in one slot of shared memory. Each field has one
+ * writer.
  *
- * Some values belong together, such as position and window of the next status message. Such values are guarded by two
- * change numbers: the writer increments `begin`, writes the values and sets `end`; the reader uses the values only if
- * both numbers are equal. So the reader sees the latest values, not every value. Gaps must not be skipped, so they go
- * through a ring with `head` and `tail`.
+ * Some values belong together, such as the position and the window of the next status message. Such values are guarded
+ * by a seqlock with two change numbers: the writer increments `begin`, writes the values and sets `end`; the reader
+ * uses the values only if both numbers are equal. So the reader sees only the latest values, and may miss earlier ones.
+ * Gaps must not be missed, so they go through a ring buffer with `head` and `tail`.
  *
- * Each half also has one change number for all of its fields. That number is incremented after each write, so that the
- * reader checks a single number per duty cycle.
+ * Each agent also has one change number for all the fields that it writes. That number is incremented after each write,
+ * so that the reader checks a single number per duty cycle.
  *
- *   conductor writes: status message, loss, isSendingEos, rttRequest, reservation, state     receiver writes: the rest
+ * The conductor writes the status message, loss, isSendingEos, rttRequest, reservation and state. The receiver writes
+ * the rest.
  */
 import {
   type AtomicBuffer,
@@ -55,12 +56,12 @@ const RECEIVED_LENGTH_OFFSET = 124;
 const GAP_TERM_OFFSET_OFFSET = 4;
 const GAP_LENGTH_OFFSET = 8;
 
-/** The count of an image's received bytes stops at this value, so that the count stays a small integer. */
+/** The count of an image's received bytes is capped at this value, so that V8 can store it as a small integer. */
 export const MAX_COUNTED_LENGTH = 2 ** 28;
 
 /** The change number before the first change. */
 export const NO_CHANGE = 0;
-/** The result of a read method if the other thread was writing the values at that moment. */
+/** Returned by `readStatusMessage` and `readLoss` if the other thread was writing the values at that moment. */
 export const WRITE_IN_PROGRESS = -1;
 
 const cell = new Int64Cell();
@@ -107,8 +108,8 @@ export class SharedImageState {
   }
 
   /**
-   * Returns the change number of the fields that the receiver writes. Writes of times and counts do not change this
-   * number.
+   * Returns the change number of the fields that the receiver writes. Updates of timestamps and counts don't increment
+   * it.
    */
   receiverChange(lastSeen: number): number {
     const at = this.#start + RECEIVER_CHANGE_OFFSET;
@@ -142,7 +143,7 @@ export class SharedImageState {
     return change;
   }
 
-  /** Conductor: adds a gap for the receiver, which sends a NAK. @returns false if the ring is full. */
+  /** Conductor: queues a gap, for which the receiver then sends a NAK. @returns false if the ring buffer is full. */
   offerGap(termId: number, termOffset: number, length: number): boolean {
     const buffer = this.#buffer;
     const tail = buffer.getInt32(this.#start + GAP_TAIL_OFFSET);
@@ -192,8 +193,8 @@ export class SharedImageState {
   }
 
   /**
-   * Receiver: reads the gap from `scheduleLoss` into `lossTermId`, `lossTermOffset` and `lossLength`. The result is the
-   * same as for `readStatusMessage`.
+   * Receiver: reads the gap from `scheduleLoss` into `lossTermId`, `lossTermOffset` and `lossLength`. Returns the
+   * change number or WRITE_IN_PROGRESS, like `readStatusMessage`.
    */
   readLoss(): number {
     const change = this.#buffer.getInt32Volatile(this.#start + LOSS_END_OFFSET);
@@ -209,7 +210,7 @@ export class SharedImageState {
     return change;
   }
 
-  /** Writer: conductor. Status messages have the end-of-stream flag from now on. */
+  /** Writer: conductor. If true, the receiver sets the end-of-stream flag in its status messages. */
   get isSendingEos(): boolean {
     return this.#flag(IS_SENDING_EOS_OFFSET);
   }
@@ -239,7 +240,7 @@ export class SharedImageState {
     this.#notifyReceiver();
   }
 
-  /** Writer: conductor. The receiver may write the log below this position. 0 if there is no such limit. */
+  /** Writer: conductor. The end of the memory reservation: the receiver may write only below it. 0 means no limit. */
   get reservedPosition(): number {
     return this.#buffer.getInt64Volatile(this.#start + RESERVED_POSITION_OFFSET);
   }
@@ -317,7 +318,7 @@ export class SharedImageState {
     this.#setFlag(IS_REJECTED_OFFSET, value);
   }
 
-  /** Writer: receiver. Number of transports with packets within the liveness timeout. */
+  /** Writer: receiver. The number of transports that have received a packet within the liveness timeout. */
   get activeTransportCount(): number {
     return this.#buffer.getInt32Volatile(this.#start + TRANSPORT_COUNT_OFFSET);
   }

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The state that the conductor's and the sender's half of a network publication share, in one slot of shared memory.
- * Each field has one writer. The publication's positions and limits are not stored here, but in counters.
+ * The state of a network publication that the conductor and the sender share, in one slot of shared memory. Each field
+ * has one writer. The publication's positions and limits are not stored here, but in counters.
  */
 import { type AtomicBuffer, type Int64Cell, storeInt64ReleaseCell } from '@aeron/core/internal';
 import type { StateSlot } from './state-table.ts';
 import { type StreamWakes, streamWakes } from './stream-wakes.ts';
 
 /**
- * A stream to a group retains this many extra bytes for retransmission to receivers that the sender does not know yet,
- * such as a receiver that is merging a replay with the live stream.
+ * A stream to a group retains this many additional bytes, so that it can retransmit to receivers that the sender does
+ * not know yet. An example is a receiver that is merging a replay with the live stream.
  */
 export const GROUP_RESEND_LENGTH = 256 * 1024;
 
@@ -56,7 +56,10 @@ export class SharedPublicationState {
     this.#setReceivers(HAS_RECEIVERS, value);
   }
 
-  /** Writer: sender. Whether flow control has the receivers that it requires. */
+  /**
+   * Writer: sender. Whether enough receivers are connected for the flow control strategy, such as its minimum group
+   * size.
+   */
   get hasRequiredReceivers(): boolean {
     return (this.#buffer.getInt32Volatile(this.#start + RECEIVERS_OFFSET) & HAS_REQUIRED_RECEIVERS) !== 0;
   }

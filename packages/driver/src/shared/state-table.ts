@@ -18,9 +18,7 @@ export const GAP_RING_CAPACITY = 16;
 export const GAP_ENTRY_LENGTH = 12;
 const GAP_RING_LENGTH = GAP_ENTRY_LENGTH * GAP_RING_CAPACITY;
 
-/**
- * The agents that each run one half of a stream. Each agent has a memory area for its wake-ups: see stream-wakes.ts.
- */
+/** The agents that work on streams. Each has a memory area for its wake-ups: see stream-wakes.ts. */
 export const STREAM_AGENTS = ['conductor', 'sender', 'receiver'] as const;
 export type StreamAgent = (typeof STREAM_AGENTS)[number];
 /**
@@ -65,7 +63,7 @@ export interface StateSlot {
   readonly gapsOffset: number;
 }
 
-/** One buffer per table in each thread. */
+/** Caches one `AtomicBuffer` per state table in each thread. */
 const tables = new WeakMap<SharedArrayBuffer, AtomicBuffer>();
 
 export function stateBuffer(memory: SharedArrayBuffer): AtomicBuffer {
@@ -102,14 +100,17 @@ export class StateSlots {
     const index = this.#freeSlots.pop() ?? this.#usedSlotCount++;
     if (index >= STATE_SLOT_COUNT) {
       this.#usedSlotCount = STATE_SLOT_COUNT;
-      throw new AeronError('INSUFFICIENT_CAPACITY', withFields`all state slots are in use: count=${STATE_SLOT_COUNT}`);
+      throw new AeronError(
+        'INSUFFICIENT_CAPACITY',
+        withFields`too many UDP publications and images, all state slots are in use: count=${STATE_SLOT_COUNT}`,
+      );
     }
     const { buffer, offset } = stateSlot(this.#memory, index);
     buffer.setMemory(offset, STATE_SLOT_LENGTH, 0);
     return index;
   }
 
-  /** Frees a slot. Call this method after both agents have released the slot. */
+  /** Frees a slot. Call this only when neither the conductor nor the sender or receiver uses the slot any more. */
   free(index: number): void {
     this.#freeSlots.push(index);
   }

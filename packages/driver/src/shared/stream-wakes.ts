@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets one half of a stream wake the other half. If both halves run in the same thread, a wake-up is a function call.
- * Otherwise the caller sets the bit of the stream's slot in the state table. The caller also sets a summary word, which
- * indicates that some bit is set, and then signals the wait queue of the other agent.
+ * Lets one agent wake another agent's job for the same stream. If both agents run in the same thread, a wake-up is a
+ * function call. Otherwise the caller sets the bit of the stream's slot in the state table. The caller also sets a
+ * summary word, which indicates that some bit is set, and then signals the wait queue of the other agent.
  *
  * @hot
  */
@@ -18,7 +18,7 @@ import {
 
 const FIRST_BITS = WAKE_SUMMARY_LENGTH >> 2;
 
-/** The wake-ups of one agent, as one thread sees them. */
+/** Wakes the stream jobs of one agent. Each thread has a separate instance for each agent. */
 export class StreamWakes {
   /** The wait queue on which the agent sleeps. A signal on it wakes the agent. */
   waitQueue: WaitQueue = NO_WAIT_QUEUE;
@@ -100,8 +100,8 @@ export function signalStreamWakes(memory: SharedArrayBuffer, file: WakeFile | un
 
 /**
  * Returns how many bytes the sender or receiver may transfer before waking the conductor. This applies if the agent
- * sleeps between passes. The conductor has nothing to do until the data has used up a part of the window. So the agent
- * reports its progress only in steps of this length, and at its next timer.
+ * sleeps between duty cycles. The conductor has nothing to do until the data has used up a part of the window. So the
+ * agent reports its progress only in steps of this length, and at its next timer.
  *
  * @returns 0 if each message must be reported.
  */

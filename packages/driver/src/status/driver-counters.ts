@@ -19,7 +19,7 @@ import { hostAddressText } from '../channels/ip-addresses.ts';
 /**
  * Allocates a counter of a publication or an image.
  *
- * @param ownerId client id, or -1.
+ * @param ownerId the id of the client that owns the counter, or -1 for none.
  * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
  * @source aeron-driver/StreamCounter
  */
@@ -142,7 +142,7 @@ export function publishBoundAddress(counters: CountersManager, counter: AtomicCo
   counter.set(ChannelEndpointStatus.ACTIVE);
 }
 
-/** Aeron's format: `address:port`, with brackets around IPv6 addresses. */
+/** Formats a socket address as Aeron does: `address:port`, with brackets around IPv6 addresses. */
 export function formatSocketAddress({ family, address, port }: SocketAddress): string {
   const scope = /%(.*)/s.exec(address)?.[1];
   return family === 'IPv6' ? `[${hostAddressText(address.replace(/%.*/s, ''), scope)}]:${port}` : `${address}:${port}`;

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Publishes events about the drivers of this process on diagnostics channels of Node. Runs in the thread that launches
- * the driver.
+ * Publishes events about the drivers of this process through `node:diagnostics_channel`. Runs in the thread that
+ * launches the driver.
  */
 import { type DiagnosticChannel, type Diagnostics, widenStrings } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 
-/** These fields are in all messages. */
+/** The fields that every message on the driver's diagnostics channels has. */
 export interface DriverMessage {
   readonly aeronDirectory: string;
   readonly pid: number;
   readonly threadingMode: string;
 }
 
-/** Message types by channel. */
+/** The message type of each diagnostics channel. */
 export interface DriverDiagnosticMessages {
   'aeron:driver:launch': DriverMessage;
   'aeron:driver:close': DriverMessage & { readonly error?: Error };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The event log of the driver's agents. If the process has loaded @aeron/agent, each thread finds the memory for events
- * automatically. Otherwise all events stay disabled.
+ * The event log of the driver's agents. If the process has loaded @aeron/agent, each thread finds the shared event
+ * buffer automatically. Otherwise all events stay disabled.
  */
 import {
   type DriverEventName,
@@ -14,8 +14,8 @@ import {
 import { AtomicBuffer, type Platform, VERSION } from '@aeron/core/internal';
 
 /**
- * The source of the driver's events. All agents of a thread share one source, and each agent refreshes that source in
- * its duty cycle.
+ * The source of the driver's events. All agents of a thread share one source, and each agent calls its `refresh` in
+ * every duty cycle to learn which events are enabled.
  */
 export type DriverEvents = EventSource<(typeof driverEvents)['rows']>;
 
@@ -24,7 +24,10 @@ export const NO_DRIVER_EVENTS: DriverEvents = new EventSource(driverEvents);
 
 type EventPlatform = Pick<Platform, 'clock' | 'host'>;
 
-/** Returns this thread's event source. @throws AeronError INVALID_ARGUMENT for a different version of @aeron/agent. */
+/**
+ * Returns this thread's event source. @throws AeronError INVALID_ARGUMENT if the version of @aeron/agent does not
+ * match.
+ */
 export function findDriverEvents(platform: EventPlatform): DriverEvents {
   return findEvents(driverEvents, platform);
 }

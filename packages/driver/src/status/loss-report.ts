@@ -43,7 +43,7 @@ export class LossReport {
   }
 
   /**
-   * Adds an entry with one observation.
+   * Adds an entry that records a stream's first loss.
    *
    * @returns undefined if the report is full.
    */

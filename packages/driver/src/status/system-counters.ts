@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The system counters of a driver. They must be allocated before all other counters, because tools and agents expect
- * each of them at the counter id that equals its system counter id. Conductor's thread only.
+ * them at fixed counter ids, starting from 0. Conductor's thread only.
  *
  * @source aeron-driver/SystemCounters
  */
@@ -110,7 +110,8 @@ export function allocateDatagramTransportCounter(counters: CountersManager, tran
   counter.set(Math.max(0, TRANSPORTS_BY_SPEED.indexOf(transport)));
 }
 
-// The names of the driver's limit counters. Their counter ids are fixed, so that every thread can find them.
+// The names of the counters that show how often a resource limit was reached. Their ids are fixed, so every thread can
+// find them.
 
 const LIMIT_NAMES = limitsOf('driver');
 /**

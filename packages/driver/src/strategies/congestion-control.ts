@@ -18,17 +18,20 @@ export interface CongestionControl {
   readonly name: string;
   readonly initialWindowLength: number;
   readonly maxWindowLength: number;
-  /** The window to offer, in bytes, as of the last `onTrackRebuild`. */
+  /** The receiver window to advertise to the sender, in bytes, as of the last `onTrackRebuild`. */
   readonly windowLength: number;
   /** Updates the window from the image's progress. @returns whether a status message must be sent immediately. */
   onTrackRebuild(progress: RebuildProgress, nowNs: number): boolean;
-  /** Whether to measure the round trip now. Returning true starts the interval until the next measurement. */
+  /**
+   * Whether to measure the round-trip time now. After returning true, it returns false until the next measurement is
+   * due.
+   */
   shouldMeasureRtt(nowNs: number): boolean;
   /** Called with each measured round trip. */
   onRttMeasurement(rttNs: number, nowNs: number): void;
 }
 
-/** The image that needs a strategy. */
+/** Describes the image for which a congestion control strategy is created. */
 export interface CongestionControlRequest {
   readonly channel: UdpChannel;
   readonly streamId: number;
@@ -76,7 +79,7 @@ export class StaticWindowCongestionControl implements CongestionControl {
  */
 const STEPS_PER_WINDOW = 4;
 
-/** The rate is measured over this many round trips, but for at least `MIN_PERIOD_NS`. */
+/** The throughput is measured over this many round trips, but for at least `MIN_PERIOD_NS`. */
 const ROUND_TRIPS_PER_PERIOD = 2;
 const MIN_PERIOD_NS = 10_000_000;
 /** The interval between measurements of the round-trip time while data is flowing. */
@@ -86,7 +89,9 @@ const RTT_INTERVAL_NS = 50_000_000;
  * measurement replaces that value, because the route may have changed.
  */
 const RTT_LIFETIME_NS = 10 * NS_PER_SECOND;
-/** The window allows this multiple of the measured bandwidth-delay product, so that the throughput can grow. */
+/**
+ * The limit on data in flight is this multiple of the measured bandwidth-delay product, so that throughput can grow.
+ */
 const PATH_GAIN = 2;
 /**
  * After a loss, the limit on data in flight recovers by one step for each measuring period without loss. A step is the
@@ -95,10 +100,10 @@ const PATH_GAIN = 2;
 const RECOVERY_STEPS_PER_WINDOW = 16;
 
 /**
- * Computes the receiver window for a cluster's log. The window has three parts, and the socket buffer needs capacity
- * only for the first. See docs/internals/consensus.md#replication.
+ * Computes the receiver window for a cluster's log. The window is the sum of the three parts below. The socket buffer
+ * needs capacity only for the first. See docs/internals/consensus.md#replication.
  *
- *     initial window + data in flight (bandwidth-delay product) + backlog (data received but not yet read)
+ * initial window + data in flight (bandwidth-delay product) + backlog (data received but not yet read)
  */
 export class BacklogCongestionControl implements CongestionControl {
   readonly name = 'backlog';
@@ -122,7 +127,7 @@ export class BacklogCongestionControl implements CongestionControl {
   #periodStartNs = Number.NEGATIVE_INFINITY;
   #periodStartPosition = 0;
   #hasLost = false;
-  /** Whether the data that arrived in the last period was more than half of the initial window. */
+  /** Whether more than half an initial window of data arrived in the last measuring period. */
   #isFlowing = false;
 
   constructor(windowLength: number, maxWindowLength: number) {
@@ -188,7 +193,7 @@ const B = 0.2;
 const INITIAL_WINDOW_MTUS = 10;
 const RTT_TIMEOUT_MULTIPLE = 4;
 
-/** Settings and properties of the stream. Lengths are in bytes. */
+/** The settings of the CUBIC strategy, and the properties of its stream. Lengths are in bytes. */
 export interface CubicOptions {
   readonly mtuLength: number;
   readonly maxWindowLength: number;

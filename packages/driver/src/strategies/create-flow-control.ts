@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Chooses the flow control strategy of a network publication. The channel's parameter decides, or else the driver's
- * configuration. The conductor needs only the strategy's name, for its counters. The sender creates the strategy
- * object.
+ * Chooses the flow control strategy of a network publication. The channel's `fc` parameter takes precedence over the
+ * driver's configuration. The conductor needs only the strategy's name, for its counters. The sender creates the
+ * strategy object.
  */
 
 import { AeronError, parseDurationNs, withFields } from '@aeron/core/internal';
@@ -15,9 +15,9 @@ import {
 } from './flow-control.ts';
 import { MinFlowControl } from './min-flow-control.ts';
 
-/** Defaults for channels that do not set these parameters. */
+/** The driver's flow control settings. They are the defaults for what a channel's `fc` parameter omits. */
 export interface FlowControlConfig {
-  /** Maximum length of a retransmission, in receiver windows. */
+  /** Maximum length of a retransmission, as a multiple of the receiver window length. */
   readonly unicastRetransmitWindowMultiple: number;
   readonly multicastRetransmitWindowMultiple: number;
   readonly multicastStrategy: 'max' | 'min' | 'tagged';
@@ -26,7 +26,7 @@ export interface FlowControlConfig {
   readonly receiverTimeoutNs: number;
 }
 
-/** The stream that needs a strategy. */
+/** Describes the stream for which a flow control strategy is created. */
 export interface FlowControlRequest {
   readonly channel: UdpChannel;
   readonly streamId: number;
@@ -85,7 +85,8 @@ function groupOf(
   };
 }
 
-// The `fc` parameter of a channel: `max`, `min[,g:/n][,t:duration]` or `tagged[,g:tag[/n]][,t:duration]`, and `rrwm:n`.
+// Parses a channel's `fc` (flow control) parameter: `max`, `min[,g:/n][,t:duration]` or
+// `tagged[,g:tag[/n]][,t:duration]`. Each form also accepts `rrwm:n`, the retransmit receiver window multiple.
 
 /** The parsed parameter. An undefined field means that the configured value applies. */
 export interface FlowControlParameter {
@@ -93,7 +94,7 @@ export interface FlowControlParameter {
   readonly groupTag: bigint | undefined;
   readonly groupMinSize: number | undefined;
   readonly receiverTimeoutNs: number | undefined;
-  /** Maximum length of a retransmission, in receiver windows. */
+  /** Maximum length of a retransmission, as a multiple of the receiver window length. */
   readonly receiverWindowMultiple: number | undefined;
 }
 
@@ -117,7 +118,7 @@ export function parseFlowControl(text: string): FlowControlParameter {
   for (const option of options) {
     const value = option.slice(option.indexOf(':') + 1);
     if (option.startsWith('t:')) {
-      receiverTimeoutNs = parseDurationNs(value) ?? throwInvalidFlowControl(text, `receiver timeout: ${value}`);
+      receiverTimeoutNs = parseDurationNs(value) ?? throwInvalidFlowControl(text, `invalid receiver timeout: ${value}`);
     } else if (option.startsWith('rrwm:')) {
       receiverWindowMultiple = parseWholeNumber(text, 'retransmit receiver window multiple', value, 1);
     } else if (option.startsWith('g:')) {
@@ -138,7 +139,7 @@ function splitGroup(value: string): [string, string | undefined] {
 
 function parseTag(text: string, tag: string): bigint {
   if (!/^-?\d+$/.test(tag) || BigInt.asIntN(INT64_BITS, BigInt(tag)) !== BigInt(tag)) {
-    throwInvalidFlowControl(text, `group tag: ${tag}`);
+    throwInvalidFlowControl(text, `invalid group tag: ${tag}`);
   }
   return BigInt(tag);
 }
@@ -146,7 +147,7 @@ function parseTag(text: string, tag: string): bigint {
 function parseWholeNumber(text: string, what: string, value: string, minimum: number): number {
   const number = /^\d+$/.test(value) ? Number(value) : -1;
   if (number < minimum || number > 0x7fffffff) {
-    throwInvalidFlowControl(text, `${what}: ${value}`);
+    throwInvalidFlowControl(text, `invalid ${what}: ${value}`);
   }
   return number;
 }
@@ -155,8 +156,8 @@ function throwInvalidFlowControl(text: string, why: string): never {
   throw new AeronError('INVALID_ARGUMENT', withFields`invalid flow control: fc=${text} ${why}`);
 }
 
-// The two strategies that follow the fastest receiver. `unicast` has only one receiver. `max` lets the slower receivers
-// of a group fall behind.
+// Implements the `unicast` and `max` strategies, which send as fast as the fastest receiver allows. With `unicast`
+// there is only one receiver. With `max`, the slower receivers of a group can fall behind.
 
 /** @source aeron-driver/UnicastFlowControl, aeron-driver/MaxMulticastFlowControl */
 export class WindowFlowControl implements FlowControl {

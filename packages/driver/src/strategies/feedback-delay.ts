@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * How long a receiver waits before it sends a NAK, and before it repeats the NAK. A single receiver sends its NAK
- * immediately. In a group each receiver waits a random time, so that one NAK, which all of them see, serves the whole
- * group.
+ * immediately. In a multicast group, each receiver waits a random time. All receivers see the first NAK, so the others
+ * need not send theirs.
  */
 
 /** @source aeron-driver/FeedbackDelayGenerator */
@@ -32,15 +32,13 @@ export class StaticDelayGenerator implements FeedbackDelayGenerator {
   }
 }
 
-/**
- * A generator without delay, for unreliable streams. Such streams pad a gap in the next pass instead of sending a NAK.
- */
+/** A generator without delay, for unreliable streams. They fill a gap with padding at once instead of sending a NAK. */
 export const NO_DELAY: FeedbackDelayGenerator = new StaticDelayGenerator(0, 0);
 
 /**
  * Generates random delays of up to `maxBackoffNs` for a group of `groupSize` receivers. The delays are exponentially
- * distributed, as in "Optimal Multicast Feedback" (Nonnenmacher, Biersack). So few receivers send a NAK early, and most
- * see another receiver's NAK before their own is due.
+ * distributed, as in "Optimal Multicast Feedback" (Nonnenmacher, Biersack). As a result, few receivers get a short
+ * delay, and most see another receiver's NAK before they would send their own.
  *
  * @source aeron-driver/OptimalMulticastDelayGenerator
  */
@@ -51,7 +49,7 @@ export class OptimalMulticastDelayGenerator implements FeedbackDelayGenerator {
   readonly #scale: number;
   readonly #random: () => number;
 
-  /** @param random uniform in [0, 1). */
+  /** @param random returns uniformly distributed numbers in [0, 1), like `Math.random`. */
   constructor(maxBackoffNs: number, groupSize: number, random: () => number) {
     const lambda = Math.log(groupSize) + 1;
     const exponent = Math.exp(lambda) - 1;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Flow control of a network publication. A strategy runs in the sender. The strategy is called for status messages,
- * SETUP requests and idle duty cycles, and returns the sender limit, a stream position.
+ * SETUP requests and idle duty cycles, and returns the sender limit: the stream position up to which data may be sent.
  */
 
 /**
- * The fields of a status message that flow control needs. The caller reuses one record. Receiver id and group tag use
- * all 64 bits. They are stored as two words, because a bigint would be allocated for each message.
+ * The fields of a status message that flow control needs. The caller reuses one object for all messages. The 64-bit
+ * receiver id and group tag are each stored as two 32-bit words, because a bigint would be allocated for each message.
  */
 export interface ReceiverReport {
   /** The position up to which the receiver has consumed the stream. */
@@ -14,14 +14,14 @@ export interface ReceiverReport {
   windowLength: number;
   receiverIdLow: number;
   receiverIdHigh: number;
-  /** Whether the message carries a tag. */
+  /** Whether the status message has a group tag. */
   hasGroupTag: boolean;
   groupTagLow: number;
   groupTagHigh: number;
   isEndOfStream: boolean;
 }
 
-/** The low 32 bits, as stored in a report. */
+/** Returns the low 32 bits of a value, as `ReceiverReport` stores them. */
 export function lowWord(value: bigint): number {
   return Number(BigInt.asIntN(32, value));
 }
@@ -30,7 +30,7 @@ export function highWord(value: bigint): number {
   return Number(BigInt.asIntN(32, value >> 32n));
 }
 
-/** Joins two words to a 64-bit value. */
+/** Combines two 32-bit words into a 64-bit value. */
 export function joinWords(low: number, high: number): bigint {
   return (BigInt(high) << 32n) | BigInt(low >>> 0);
 }
@@ -45,17 +45,17 @@ export interface FlowControl {
   readonly name: 'unicast' | 'max' | 'min' | 'tagged';
   /** Whether the stream has the receivers that it needs to count as connected. */
   readonly hasRequiredReceivers: boolean;
-  /** Receivers that the strategy tracks. */
+  /** The number of receivers that the strategy tracks. */
   readonly receiverCount: number;
   /** Handles a status message. @returns the new sender limit. */
   onStatusMessage(report: ReceiverReport, senderLimit: number, nowNs: number): number;
-  /** A status message requested a SETUP. The limit does not change. */
+  /** Called when a status message requests a SETUP frame. The sender limit does not change. */
   onSetupTriggered(report: ReceiverReport): void;
-  /** A SETUP was sent. @returns the new sender limit. */
+  /** Called after a SETUP frame was sent. @returns the new sender limit. */
   onSetupSent(senderLimit: number, nowNs: number): number;
-  /** A receiver reported an error and stopped reading the stream. */
+  /** Called when a receiver has reported an error and stopped reading the stream. */
   onError(receiverId: bigint, groupTag: bigint | undefined): void;
-  /** Called in passes that sent nothing. @returns the new sender limit. */
+  /** Called in each duty cycle in which the publication sent nothing. @returns the new sender limit. */
   onIdle(senderLimit: number, nowNs: number): number;
   /** Maximum length of the retransmission for one NAK, in bytes. */
   maxRetransmissionLength(termOffset: number, resendLength: number, termLength: number): number;
@@ -77,12 +77,12 @@ export interface FlowControlListener {
   onReceiverRemoved(receiverId: bigint, receiverCount: number): void;
 }
 
-/** Assumed length of a receiver window. The real one may differ. */
+/** The receiver window length that is assumed when limiting retransmissions. The actual length may differ. */
 const ESTIMATED_WINDOW_LENGTH = 128 * 1024;
 
 /**
- * Limits a retransmission to the end of the term, the requested length and a multiple of the assumed receiver window
- * length.
+ * Returns how many bytes to retransmit. This is the minimum of the requested length, the rest of the term, and a
+ * multiple of the assumed receiver window length.
  */
 export function retransmissionLength(
   termOffset: number,

@@ -4,7 +4,7 @@
  *
  * The receiver writes the payload of a packet first, and the length of its first frame last. So non-zero bytes at an
  * offset do not prove that a frame starts there. This scanner continues after the end of a gap, so it must not mistake
- * such bytes for a frame. It therefore ends a gap only at a valid frame header that contains its own term offset. Java
+ * such bytes for a frame. So a gap ends only at a frame header whose term id and term offset match its location. Java
  * Aeron needs no such check, because its scan stops at the first gap, and is repeated in the next pass.
  *
  * @hot

@@ -6,10 +6,7 @@ import type { AtomicBuffer, CycleTime } from '@aeron/core/internal';
 export interface RebuildState {
   readonly rebuildPosition: number;
   readonly hwmPosition: number;
-  /**
-   * True if `hwmPosition` was lowered to the reserved position, up to which the receiver may write the log. That
-   * position can be inside a frame.
-   */
+  /** True if `hwmPosition` was capped at the end of the log's reserved memory. It can then be inside a frame. */
   readonly isScanTruncated?: boolean;
   readonly initialTermId: number;
 }
@@ -18,9 +15,9 @@ export interface ImageLossDetector {
   /** Whether the last `scan` found a new gap. */
   readonly hasFoundLoss: boolean;
 
-  /** Scans the term that holds `rebuildPosition` for gaps. @returns the offset up to which the term is complete. */
+  /** Scans the term that holds `rebuildPosition` for gaps. @returns the offset up to which the term has no gap. */
   scan(termBuffer: AtomicBuffer, state: RebuildState, now: CycleTime): number;
 
-  /** Called instead of `scan` when everything up to the highest received position is complete. */
+  /** Called instead of `scan` when there is no gap below the highest received position. */
   onComplete(now: CycleTime): void;
 }

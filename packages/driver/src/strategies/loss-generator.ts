@@ -30,7 +30,7 @@ export interface EndpointLoss {
 
 export const NO_LOSS: EndpointLoss = { data: undefined, control: undefined };
 
-/** The value of the seed setting that selects a random seed. */
+/** Set the loss seed to this value to get a random seed. */
 export const RANDOM_SEED = -1;
 /** Maximum number of streams that one generator tracks. Further streams have no loss. */
 export const MAX_TRACKED_STREAMS = 4096;
@@ -44,7 +44,8 @@ export class RandomLossGenerator implements LossGenerator {
    * Creates the generator. @throws AeronError INVALID_ARGUMENT for a rate out of range.
    *
    * @param lossRate probability from 0 to 1.
-   * @param seed the same seed repeats the same losses. For `RANDOM_SEED` the caller passes a random number.
+   * @param seed the same seed gives the same losses. If the setting is `RANDOM_SEED`, the caller must pass a random
+   *   number instead.
    */
   constructor(lossRate: number, seed: number) {
     checkArgument('lossRate', lossRate, Expect.number(0, 1));
@@ -63,7 +64,8 @@ export class RandomLossGenerator implements LossGenerator {
 }
 
 /**
- * Drops datagrams that overlap one range of one term when they are sent for the first time. Retransmissions pass.
+ * Drops the first transmission of each datagram that overlaps a given range of one term. Retransmissions are not
+ * dropped.
  *
  * @source aeron-driver/FixedLossGenerator
  */
@@ -99,8 +101,8 @@ export class FixedLossGenerator implements LossGenerator {
 }
 
 /**
- * Creates `totalGaps` gaps in one term. Each gap has `gapLength` bytes, and starts at a multiple of `gapRadix` other
- * than 0. The data is dropped only when it is sent for the first time. Retransmissions pass.
+ * Creates `totalGaps` gaps in one term. Each gap is `gapLength` bytes long, and starts at a non-zero multiple of
+ * `gapRadix`. Only the first transmission of the data is dropped, not retransmissions.
  *
  * @source aeron-driver/MultiGapLossGenerator
  */

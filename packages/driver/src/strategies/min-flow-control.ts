@@ -30,7 +30,7 @@ const NO_HELD_LIMIT = -1;
 
 export interface MinFlowControlOptions {
   readonly name: 'min' | 'tagged';
-  /** The tag of the group; only for `tagged`. */
+  /** The group tag that a receiver must have to be tracked. Only the `tagged` strategy uses it. */
   readonly groupTag: bigint;
   /** Minimum number of receivers for the stream to be connected and to make progress. */
   readonly groupMinSize: number;
@@ -91,7 +91,7 @@ export class MinFlowControl implements FlowControl {
     if (!this.hasRequiredReceivers) {
       return senderLimit;
     }
-    // No receiver is tracked: any status message opens the window.
+    // If no receiver is tracked, any receiver's status message can raise the sender limit.
     return Math.max(senderLimit, this.#receivers.length === 0 ? windowEnd : minWindowEnd);
   }
 
@@ -150,8 +150,8 @@ export class MinFlowControl implements FlowControl {
   }
 
   /**
-   * Whether to start tracking a receiver. A receiver that is too far behind must first catch up by retransmission,
-   * before the group waits for that receiver.
+   * Whether to start tracking a receiver. The sender does not wait for a new receiver that is more than one window
+   * behind the others. That receiver must first catch up through retransmissions.
    */
   #mayJoin(windowEnd: number, minWindowEnd: number, report: ReceiverReport): boolean {
     const count = this.#receivers.length;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The gaps of one term, in stream order, each with its NAKs and their times. A partly repaired gap is split into its
- * remaining parts, which inherit the NAK count. Memory is allocated for the first gap and reused. Runs in the
- * conductor.
+ * The unrepaired gaps of one term, in stream order, each with the count and times of its NAKs. A partly repaired gap is
+ * split into its remaining parts, which inherit the NAK count. The tables are allocated when the first gap occurs, and
+ * then reused. Runs in the conductor.
  *
  * @hot
  */
@@ -18,7 +18,7 @@ export const MAX_OPEN_GAPS = 64;
  */
 export const MAX_FAST_NAKS = 16;
 
-/** The gaps as one array per field, so that a pass allocates nothing. */
+/** Stores the gaps as one typed array per field, so that a duty cycle allocates nothing. */
 export class GapTable {
   count = 0;
   readonly starts = new Int32Array(MAX_OPEN_GAPS);
@@ -28,8 +28,8 @@ export class GapTable {
   /** 1 if the gap's repair time has been measured, else 0. */
   readonly measured = new Uint8Array(MAX_OPEN_GAPS);
   /**
-   * The sequence number of the gap's last NAK. The numbers increase by two, modulo 2^32, which leaves the odd numbers
-   * for `split`.
+   * The sequence number of the gap's last NAK, modulo 2^32. NAKs get even numbers, so that `split` can use the odd
+   * number below to rank a part of a gap before the rest.
    */
   readonly nakNumbers = new Int32Array(MAX_OPEN_GAPS);
   /** 1 if data for a later NAK has arrived, which proves that this gap's retransmission was lost. Otherwise 0. */
@@ -38,9 +38,9 @@ export class GapTable {
   readonly timeoutCounts = new Int32Array(MAX_OPEN_GAPS);
   readonly firstNakNs = new Float64Array(MAX_OPEN_GAPS);
   readonly lastNakNs = new Float64Array(MAX_OPEN_GAPS);
-  /** When the next NAK is due. */
+  /** The time at which to send the gap's next NAK. */
   readonly dueNs = new Float64Array(MAX_OPEN_GAPS);
-  /** When to send a duplicate of the last NAK, and the interval until the duplicate after that. */
+  /** When to resend the last NAK in case it was lost, and the delay before the resend after that. */
   readonly retryAtNs = new Float64Array(MAX_OPEN_GAPS);
   readonly retryDelaysNs = new Float64Array(MAX_OPEN_GAPS);
 
@@ -51,7 +51,7 @@ export class GapTable {
     return index;
   }
 
-  /** Appends a part of a gap. The part inherits the NAK state of the whole gap. */
+  /** Appends a part of the gap at `index` of `source`. The part inherits that gap's NAK state. */
   appendPart(start: number, end: number, source: GapTable, index: number): number {
     const at = this.append(start, end);
     this.nakCounts[at] = source.nakCounts[index] as number;
@@ -115,7 +115,7 @@ export class OpenGaps {
     }
   }
 
-  /** Removes all gaps because they are repaired or their term is complete. */
+  /** Removes all gaps and records their repair times. Call this when they are repaired or their term is complete. */
   close(now: CycleTime): void {
     const { table } = this;
     if (table !== undefined) {
@@ -126,7 +126,10 @@ export class OpenGaps {
     }
   }
 
-  /** Removes or splits the gaps into which data has arrived. @param completeOffset the term is complete up to here. */
+  /**
+   * Removes or splits the gaps into which data has arrived. @param completeOffset the term has no gap below this
+   * offset.
+   */
   update(term: AtomicBuffer, termId: number, completeOffset: number, now: CycleTime): void {
     const { table, spare, scanner } = this;
     if (table === undefined || spare === undefined || table.count === 0) {
@@ -173,8 +176,8 @@ export class OpenGaps {
   }
 
   /**
-   * Finds the gaps whose retransmission was lost, and brings their next NAK forward. A sender serves NAKs in order. So
-   * if data for a later NAK has arrived, the retransmissions for earlier NAKs are lost.
+   * Finds the gaps whose retransmission was lost, and schedules their next NAK sooner. A sender serves NAKs in order.
+   * So if data for a later NAK has arrived, the retransmissions for earlier NAKs are lost.
    */
   private findLostResends(now: CycleTime): void {
     const table = this.table as GapTable;

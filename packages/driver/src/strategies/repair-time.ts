@@ -2,9 +2,9 @@
 /**
  * Estimates the time from a NAK to the arrival of the data, so that a NAK is not repeated while a retransmission may be
  * in flight. The estimate is smoothed like the retransmission timer of TCP (RFC 6298): the mean plus four times the
- * mean deviation. After a repeated NAK it is unknown which retransmission arrived (Karn's algorithm), so such a repair
- * can only raise the estimate. Data that arrived much sooner than usual was probably reordered, not lost, and gets less
- * weight.
+ * mean deviation. If a NAK was repeated, it is unknown which NAK the data responds to (as in Karn's algorithm), so that
+ * measurement can only raise the estimate. Data that arrived much sooner than usual was probably reordered, not lost,
+ * and gets less weight.
  */
 
 /**
@@ -16,8 +16,7 @@ export const UNMEASURED_REPAIR_NS = 10_000_000;
 export const MAX_REPAIR_NS = 1_000_000_000;
 
 /**
- * After this many unexpectedly fast repairs, the duration of the slowest one replaces the mean that was assumed at the
- * start.
+ * After this many unexpectedly fast repairs, the slowest of them replaces the initial guess for the mean repair time.
  */
 const FIRST_REPAIRS = 8;
 /** After this many consecutive repairs without reordering, frames are assumed to arrive in order. */
@@ -50,7 +49,7 @@ export class RepairTime {
     this.#times[ESTIMATE_INDEX] = Math.max(minNs, UNMEASURED_REPAIR_NS);
   }
 
-  /** Time within which nearly all repairs arrive. */
+  /** The time after a NAK within which nearly all retransmissions arrive. */
   get estimateNs(): number {
     return this.#times[ESTIMATE_INDEX] as number;
   }
@@ -64,8 +63,8 @@ export class RepairTime {
   }
 
   /**
-   * How long to wait for a reordered frame, before the frame counts as lost. The time is the same fraction of the round
-   * trip as in TCP (RFC 8985). The time is zero while frames arrive in order.
+   * How long to wait for a reordered frame before treating it as lost. As in TCP (RFC 8985), this is a quarter of the
+   * round trip, up to a limit. It is zero while frames arrive in order.
    */
   get reorderingNs(): number {
     return this.#reorderingCountdown > 0 ? Math.min(this.estimateNs / 4, UNMEASURED_REPAIR_NS) : 0;
@@ -74,8 +73,8 @@ export class RepairTime {
   /** Called when a gap was filled without a retransmission. */
   onReordered(): void {
     this.#reorderingCountdown = REORDERING_WINDOW;
-    // Stop collecting early repairs. This path reorders frames, so what looks like an early repair may be the original
-    // frame.
+    // End the calibration with fast repairs. This path reorders frames, so what looks like a fast repair may be the
+    // original frame arriving late.
     this.#earlyCount = FIRST_REPAIRS;
   }
 

@@ -2,8 +2,8 @@
 /**
  * Requests all gaps of the current term of an image in parallel, for a stream with one receiver. Runs in the conductor.
  *
- * The Java sender remembers one range: the one that it resent last. That sender ignores NAKs for that range for a while
- * (its linger), and serves a NAK for any other range immediately. A receiver that requests several ranges must
+ * Java Aeron's sender remembers only the range that it resent last. It ignores NAKs for that range for a while (the
+ * linger time), and serves a NAK for any other range immediately. A receiver that requests several ranges must
  * therefore wait until a retransmission can have arrived. Otherwise each lost datagram would be sent many times. The
  * rules:
  *
@@ -32,11 +32,11 @@ import type { ImageLossDetector, RebuildState } from './image-loss-detector.ts';
 import { type GapTable, OpenGaps } from './open-gaps.ts';
 import { RepairTime, UNMEASURED_REPAIR_NS } from './repair-time.ts';
 
-/** Length of the smallest frame. */
+/** The length of the NAK that resets the sender's linger. It is the length of the smallest frame. */
 const RESET_NAK_BYTES = 32;
 const NONE = -1;
 
-/** Sends NAKs. Each method returns whether the NAK was queued. If not, the next pass retries. */
+/** Sends NAKs. Each method returns whether the NAK was queued. If not, the next duty cycle retries. */
 export interface GapRequests {
   /** Sends the first NAK for a gap. */
   request(termId: number, termOffset: number, length: number): boolean;
@@ -52,11 +52,11 @@ export class WindowLossDetector implements ImageLossDetector {
   private readonly gaps: OpenGaps;
   private termCount = NONE;
   private termId = 0;
-  /** The term is complete up to here. Only contiguous valid frames can move this offset. */
+  /** The term has no gap below this offset. It advances only over contiguous valid frames. */
   private completeOffset = 0;
   /** All gaps before this offset are known. */
   private scannedOffset = 0;
-  /** The offset at which the last scan stopped because it reached the reserved position, or `NONE`. */
+  /** The offset at which the last scan was cut short by the end of the log's reserved memory, or `NONE`. */
   private scanStopOffset = NONE;
   /** The range of the last NAK. The sender ignores further NAKs for this range until its linger time has passed. */
   private lastTermId = 0;
@@ -101,8 +101,8 @@ export class WindowLossDetector implements ImageLossDetector {
     this.completeOffset = contiguousEnd(termBuffer, Math.max(this.completeOffset, rebuildOffset), limitOffset);
     this.gaps.update(termBuffer, this.termId, this.completeOffset, now);
     if (this.scannedOffset === this.scanStopOffset && limitOffset > this.scanStopOffset) {
-      // The last scan stopped at the reserved position, so the last gap may end inside a frame. A sender resends only
-      // whole frames, so a NAK for either part of that frame would never repair it. Therefore the gaps are searched
+      // The last scan stopped at the end of the reserved memory, so the last gap may end inside a frame. A sender
+      // resends only complete frames, so a NAK for a part of that frame would never repair it. So scan for all gaps
       // again.
       this.gaps.clear();
       this.scannedOffset = this.completeOffset;
@@ -111,8 +111,7 @@ export class WindowLossDetector implements ImageLossDetector {
     this.scanNewData(termBuffer, Math.max(this.scannedOffset, this.completeOffset), limitOffset, now);
     this.completeOffset = contiguousEnd(termBuffer, this.completeOffset, limitOffset);
     if (this.completeOffset < this.firstMissingOffset) {
-      // What seemed to be the frame after a gap was payload that looks like a frame header (see FrameGapScanner). So
-      // the gaps are searched again.
+      // An earlier scan mistook payload for the frame header after a gap (see FrameGapScanner). So scan for gaps again.
       this.gaps.clear();
       this.scanNewData(termBuffer, this.completeOffset, limitOffset, now);
     }
@@ -194,16 +193,16 @@ export class WindowLossDetector implements ImageLossDetector {
 
   /**
    * The sender ignores NAKs for the range that it resent last. This method sends a short NAK for another range, so that
-   * the sender resets its linger and serves NAKs for the first range again. The extra NAK is sent only on a fast
-   * network, where a repair takes less time than waiting for the linger to expire.
+   * the sender resets its linger and serves NAKs for the first range again. The short NAK is sent only on a fast
+   * network, where a repair takes less time than the linger.
    *
-   * @returns whether the NAK was accepted.
+   * @returns false if the short NAK was needed but could not be queued.
    */
   private resetSenderLinger(termBuffer: AtomicBuffer): boolean {
     const { lastEnd } = this;
     const isUseful = this.repairTime.estimateNs < UNMEASURED_REPAIR_NS;
     if (!isUseful || lastEnd >= this.scannedOffset || termBuffer.getInt32(lastEnd) <= 0) {
-      return true; // skip the extra NAK, as Java Aeron always does
+      return true; // skip the short NAK; Java Aeron never sends one
     }
     if (!this.requests.requestAgain(this.termId, lastEnd, RESET_NAK_BYTES)) {
       return false;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A receiver that gets the same packets in each pass, over a socket without system calls. For tests of allocation and
+ * A receiver that gets the same packets in each duty cycle from a fake socket. For allocation tests and
  * micro-benchmarks.
  */
 import {
@@ -45,7 +45,7 @@ class LoopSocket implements DatagramSocket {
   readonly burstLength = UNBOUNDED_BURST;
   readonly bytes = new Uint8Array(START + PACKET_COUNT * PACKET_LENGTH);
   isBusy = false;
-  /** Makes every second poll deliver no datagrams, so that the receiver's pass ends. */
+  /** Alternates, so that every second poll delivers no datagrams and the receiver's duty cycle can end. */
   #isEmpty = false;
 
   poll(handler: DatagramHandler, context: number, limit: number): number {
@@ -107,7 +107,7 @@ export function busyReceiver() {
   harness.work();
   const term = image.log.terms[0];
   const pass = (): void => {
-    nowNs += 1; // all within one ms, so that no timer expires
+    nowNs += 1; // advance by only 1 ns, so that no timer expires
     harness.receiver.doWork();
   };
   return {

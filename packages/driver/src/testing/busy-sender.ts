@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * A sender with the same data to send in each pass, over a socket without system calls. For tests of allocation and
- * micro-benchmarks.
- */
+/** A sender that sends the same data in each duty cycle to a fake socket. For allocation tests and micro-benchmarks. */
 import {
   FrameType,
   NAK_BLOCK_LENGTH,
@@ -30,7 +27,9 @@ const LOST_LENGTH = 1056;
  */
 const PASSES_PER_RANGE = 150;
 
-/** A socket that discards everything. It can deliver a status message and a NAK at each poll. */
+/**
+ * A socket that discards all sent data. Each poll delivers a status message and a NAK if `hasFeedback` returns true.
+ */
 function feedbackSocket(frames: AtomicBuffer, hasFeedback: () => boolean): DatagramSocket {
   return {
     state: 'open',
@@ -103,7 +102,7 @@ export function busySender(channel: UdpChannel, termCount: number, flowControl?:
   publication.publish(1000);
   publication.publish(1000);
   return {
-    /** Does only the test's own work of each pass, without running the sender. */
+    /** Runs only the test's setup for a duty cycle, without running the sender. */
     prepare: () => {
       nowNs += IDLE_CHECK_INTERVAL_NS;
       clock.nanoTime();
@@ -119,7 +118,7 @@ export function busySender(channel: UdpChannel, termCount: number, flowControl?:
       harness.sender.doWork();
       harness.sender.doWork();
     },
-    /** A pass that receives a NAK and retransmits. */
+    /** Runs one duty cycle in which the sender receives a NAK and retransmits. */
     feedback: () => {
       nowNs += 2 * RETRANSMIT_LINGER_NS;
       feedbackCount = (feedbackCount + 1) % (2 * PASSES_PER_RANGE);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Misbehaving clients: valid, invalid, mutated and random commands, and random writes to logs and counters. For tests.
+ * Simulates misbehaving clients for tests. They send valid, invalid, mutated and random commands, and write random
+ * values to logs and counters.
  */
 import { COMMANDS, CommandId, type CommandName, type LogBuffers } from '@aeron/codecs/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
@@ -85,7 +86,7 @@ export class ClientFuzzer {
     this.#logs.splice(0, Math.max(0, this.#logs.length - 20));
   }
 
-  /** Simulates random commands from the sender and the receiver, such as remote hosts could cause. */
+  /** Simulates the commands that the sender and the receiver could pass to the conductor on random network input. */
   #receive(): void {
     const { agents } = this.driver;
     for (const image of agents.images) {
@@ -125,7 +126,7 @@ export class ClientFuzzer {
     const fields = {
       clientId: this.#pick(CLIENTS),
       correlationId: this.#random.chance(0.9) ? this.driver.nextId() : this.#pick(this.#ids),
-      // The client chooses the registration id of a static counter, from all 64 bits.
+      // The client chooses the registration id of a static counter, and may use all 64 bits, so that id is a bigint.
       registrationId: name === 'ADD_STATIC_COUNTER' ? BigInt(registrationId) : registrationId,
       resourceRegistrationId: this.#pick(this.#ids),
       destinationRegistrationId: this.#pick(this.#ids),

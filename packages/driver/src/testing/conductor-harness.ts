@@ -57,7 +57,7 @@ const SCRATCH_LENGTH = 8 * 1024;
 const PASSES_WITHOUT_TIME = 100;
 const PAYLOAD_LENGTH = 1024 - 32;
 
-/** An event from the perspective of a client. */
+/** A driver event, as a client receives it. */
 export interface ReceivedEvent {
   readonly name: string;
   readonly fields: DissectedFields;
@@ -81,7 +81,7 @@ export class ConductorHarness {
   readonly systemCounters: SystemCounters;
   readonly conductor: DriverConductor;
   readonly nativeResourceAgent: NativeResourceAgent;
-  /** Replaces sender and receiver. */
+  /** Test doubles for the sender and the receiver. */
   readonly agents: ManualAgents;
   /** Errors that the conductor has reported. */
   readonly errors: Error[] = [];
@@ -185,7 +185,7 @@ export class ConductorHarness {
     }
   }
 
-  /** One pass of each agent. Time does not advance. */
+  /** Runs one duty cycle of each agent, without advancing the clock. */
   pass(): number {
     return this.agents.work() + this.nativeResourceAgent.doWork() + this.conductor.doWork();
   }
@@ -203,7 +203,9 @@ export class ConductorHarness {
     throw new Error(`conductor is still busy: passes=${limit}`);
   }
 
-  /** Advances time in steps of 250 ms, with passes in between. Calls `each` in every step. */
+  /**
+   * Advances the clock in steps of 250 ms. After each step, calls `each` and then runs the agents until they are idle.
+   */
   elapse(durationMs: number, each: () => void = () => undefined): void {
     const stepMs = 250;
     for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += stepMs) {
@@ -226,7 +228,7 @@ export class ConductorHarness {
     }
   }
 
-  /** Publishes to a log up to the position, like a client. */
+  /** Publishes messages, as a client would, until the log reaches `position`. */
   publish(logFileName: string, position: number): void {
     const log = new PublicationLog(this.mapLog(logFileName));
     const payload = new Uint8Array(PAYLOAD_LENGTH);
@@ -236,7 +238,7 @@ export class ConductorHarness {
     }
   }
 
-  /** Events since the last call. */
+  /** Returns the events that the conductor has broadcast since the last call. */
   events(): ReceivedEvent[] {
     const events: ReceivedEvent[] = [];
     const take = (typeId: number, buffer: AtomicBuffer, offset: number, length: number): void => {

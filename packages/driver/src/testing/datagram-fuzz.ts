@@ -25,7 +25,7 @@ import {
 
 /** Maximum number of datagrams that are pending in a socket. */
 export const BATCH_COUNT = 16;
-/** Maximum length of a datagram, bytes. */
+/** Maximum length of a datagram in bytes. */
 export const MAX_LENGTH = 2048;
 const SOURCES = ['10.0.0.1', '10.0.0.9', 'fd00::1'];
 
@@ -95,7 +95,7 @@ function framed(flyweight: { wrap(buffer: AtomicBuffer, offset: number): object 
   return scratch.bytes.slice(0, length);
 }
 
-/** A datagram that is usually valid. */
+/** Builds a random datagram for a receiver. Most of the results are valid. */
 export function plausibleForReceiver(random: SeededRandom): Uint8Array {
   const sessionId = random.nextInt(4) === 0 ? random.nextInt32() : SESSION_ID + random.nextInt(3);
   const streamId = random.nextInt(16) === 0 ? random.nextInt32() : STREAM_ID;
@@ -137,7 +137,10 @@ export function plausibleForReceiver(random: SeededRandom): Uint8Array {
   }
 }
 
-/** Adds a datagram to the socket: one of the corpus with some bytes changed, truncated, duplicated or randomized. */
+/**
+ * Adds a random datagram from the corpus to the socket, after mutating it: bytes may be changed, and the datagram may
+ * be truncated, duplicated or replaced with random bytes.
+ */
 export function pushMutated(socket: FuzzSocket, corpus: readonly Uint8Array[], random: SeededRandom): void {
   const original = corpus[random.nextInt(corpus.length)] as Uint8Array;
   const { bytes } = socket;

@@ -117,7 +117,7 @@ export class GossipWorld {
     this.nodes.delete(name);
   }
 
-  /** Advances time. */
+  /** Advances virtual time, and polls all resolvers at each step. */
   run(durationNs: number, stepNs = 5 * MS): void {
     for (const endNs = this.world.nowNs + durationNs; this.world.nowNs < endNs; this.world.step(stepNs)) {
       this.poll();
@@ -148,7 +148,7 @@ export class GossipWorld {
     );
   }
 
-  /** Whether each of these drivers knows all others. */
+  /** Whether each of these drivers resolves the names of all the others correctly. */
   isConverged(names: readonly string[]): boolean {
     return names.every((from) =>
       names.every((to) => from === to || this.nodes.get(from)?.cachedAddress(to) === this.addressOf(to)),

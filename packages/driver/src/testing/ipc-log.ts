@@ -21,7 +21,7 @@ const PAGE_SIZE = 4096;
 const COUNTER_COUNT = 32;
 const COUNTER_LENGTH = 128;
 
-/** The parameters of a publication for a URI without parameters. */
+/** The parameters of a publication whose channel URI sets no parameters. */
 export const PLAIN_PARAMS: PublicationParams = {
   termLength: TERM_LENGTH,
   mtuLength: 1408,
@@ -74,7 +74,9 @@ export class IpcLog {
     return new AtomicCounter(this.values, this.#nextCounterId++);
   }
 
-  /** Publishes a message of `length` bytes with the value `fill`. @returns the new position, or a negative result. */
+  /**
+   * Publishes a message of `length` bytes, each set to `fill`. @returns the new position, or a negative offer result.
+   */
   publish(length: number, fill = 0xff): number {
     locateTail(this.#publisher);
     return appendMessage(this.#publisher, new Uint8Array(length).fill(fill), 0, length, undefined);
@@ -87,7 +89,7 @@ export class IpcLog {
   }
 
   /**
-   * Only advances the tail, like a publisher that crashes directly afterwards.
+   * Advances the tail without writing a frame header, like a publisher that crashes at that point.
    *
    * @returns the position after the claim.
    */
@@ -104,13 +106,12 @@ export class IpcLog {
     }
   }
 
-  /** Frame length at a position. */
   frameLengthAt(position: number): number {
     const term = this.mapped.terms[indexByPosition(position, this.mapped.termLength)] as AtomicBuffer;
     return term.getInt32Volatile(computeTermOffsetFromPosition(position, this.mapped.termLength));
   }
 
-  /** Whether all bytes of a term from `start` are zero. */
+  /** Whether `length` bytes from the stream position `start` are all zero. */
   isZero(start: number, length: number): boolean {
     const term = this.mapped.terms[indexByPosition(start, this.mapped.termLength)] as AtomicBuffer;
     return term

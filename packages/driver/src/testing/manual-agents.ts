@@ -17,7 +17,7 @@ type Of<K extends Kind> = Extract<Command, { readonly kind: K }>;
 const FIRST_FREE_PORT = 30_000;
 
 export class ManualAgents {
-  /** All commands, oldest first. */
+  /** All commands that the conductor has sent, oldest first. */
   readonly commands: Command[] = [];
   /** Whether commands get a response automatically. */
   respondsAutomatically = true;
@@ -31,7 +31,7 @@ export class ManualAgents {
     this.#stateMemory = stateMemory;
   }
 
-  /** Runs one pass as the sender and as the receiver. @returns the amount of work done. */
+  /** Runs one duty cycle in place of the sender and the receiver. @returns the amount of work done. */
   work(): number {
     const onSender = (command: SenderCommand): void => this.#on(command);
     const onReceiver = (command: ReceiverCommand): void => this.#on(command);

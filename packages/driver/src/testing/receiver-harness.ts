@@ -36,7 +36,7 @@ export const WINDOW_LENGTH = TERM_LENGTH / 4;
 const COUNTER_COUNT = 512;
 const COUNTER_LENGTH = 128;
 const STATE_COUNT = 128;
-/** Counter ids of the first image. Each additional image uses the next three. */
+/** The first counter id of the first image. Each image uses three consecutive ids. */
 const FIRST_COUNTER_ID = 60;
 const COUNTERS_PER_IMAGE = 3;
 const PAGE_SIZE = 4096;
@@ -55,7 +55,7 @@ const RECEIVER_CONFIG: ReceiverConfig = {
   receiverCycleThresholdNs: 100 * MS,
 };
 
-/** An image that the stand-in for the conductor created in response to `create-image`. */
+/** An image that the fake conductor created in response to `create-image`. */
 export interface CreatedImage {
   readonly spec: ReceiverImageSpec;
   readonly log: LogBuffers;
@@ -82,10 +82,10 @@ export class ReceiverHarness {
   readonly stateMemory = createStateMemory(STATE_COUNT);
   readonly peer: SenderPeer;
   readonly peers: SenderPeer[] = [];
-  /** Commands from the receiver to the conductor that no test has taken yet. */
+  /** Commands from the receiver to the conductor. `take` removes them. */
   readonly conductorCommands: ConductorCommand[] = [];
   readonly images: CreatedImage[] = [];
-  /** The options with which the conductor's stand-in creates images. If undefined, no images are created. */
+  /** The options with which the fake conductor creates images. If undefined, no images are created. */
   imageOptions: Partial<ReceiverImageSpec> | undefined = {};
   #imageCount = 0;
 
@@ -119,7 +119,7 @@ export class ReceiverHarness {
     return harness;
   }
 
-  /** Like `subscribed`, with an image that has sent its first status message. */
+  /** Like `subscribed`, but also creates an image and waits until it has sent its first status message. */
   static connected(options: ReceiverHarnessOptions = {}, channel: UdpChannel = udpChannel()): ReceiverHarness {
     const harness = ReceiverHarness.subscribed(options, channel);
     harness.connect();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A plain socket in place of a receiver: records what a sender sends, and sends any frame for a test. For tests. */
+/** A fake receiver for tests. It is a plain socket that records what a sender sends, and can send any frame. */
 import {
   computePosition,
   DATA_HEADER_BLOCK_LENGTH,
@@ -27,7 +27,7 @@ export const MS = 1_000_000;
 export const SECOND = 1000 * MS;
 export const SESSION_ID = 0x7a11;
 export const STREAM_ID = 1001;
-export const INITIAL_TERM_ID = 0x7fffffff; // the second term id overflows
+export const INITIAL_TERM_ID = 0x7fffffff; // the maximum int32, so that the next term id overflows
 export const RECEIVER_ADDRESS = '10.0.0.2';
 
 export function ipv4(address: string, port: number): SocketAddress {
@@ -60,7 +60,7 @@ export interface ReportOptions {
 
 export class ReceiverPeer {
   readonly socket: DatagramSocket;
-  /** Received datagrams that were not taken yet. */
+  /** The received datagrams. The `take` methods remove them. */
   readonly frames: ReceivedFrame[] = [];
   /** The port to which this peer sends its frames. */
   senderPort: number;
@@ -190,7 +190,7 @@ export class ReceiverPeer {
 
 // For tests: builds the report that flow control gets when a status message arrives.
 
-/** Default window length, bytes. */
+/** The default receiver window length in bytes. */
 export const REPORTED_WINDOW_LENGTH = 10_000;
 
 export interface StatusOptions {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A whole driver in the calling thread, for simulations. Its agents exchange commands and wake-ups over the queues that
- * normally connect threads. The simulated platform interleaves the agents, as it does for every driver.
+ * A complete driver in the calling thread, for simulations. Its agents exchange commands and wake-ups over the queues
+ * that normally connect threads. The simulated platform interleaves the agents, as it does for every driver.
  */
 import { type Agent, AgentInvoker, CompositeAgent, createRingQueueMemory } from '@aeron/core/internal';
 import { DriverConductor } from '../conductor/driver-conductor.ts';
@@ -13,14 +13,14 @@ import type { DriverResources } from '../shared/driver-resources.ts';
 import { prepareDirectory } from '../shared/prepare-directory.ts';
 import { DriverDiagnostics } from '../status/driver-diagnostics.ts';
 
-/** The part of a driver that simulations use. */
+/** The interface through which simulations run a driver, one duty cycle at a time. */
 export interface SteppedDriver {
-  /** Runs one pass of its agents. @returns the amount of work done. */
+  /** Runs one duty cycle of the driver's agents. @returns the amount of work done. */
   invoke(): number;
   close(): Promise<void>;
 }
 
-/** Launches a driver whose agents communicate over ring queues. @throws AeronError as `MediaDriver.launch`. */
+/** Launches a driver whose agents communicate over ring queues. @throws the errors of `MediaDriver.launch`. */
 export async function launchWithRingQueues(options: MediaDriverOptions): Promise<SteppedDriver> {
   const launch = resolveLaunchConfig({ ...options, threadingMode: 'INVOKER' });
   const { platform, config } = launch;

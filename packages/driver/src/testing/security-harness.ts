@@ -73,7 +73,7 @@ export interface SecureEndpointOptions {
   readonly isPublishedToClients?: boolean;
 }
 
-/** One secure socket with its own agent. */
+/** One secure socket for tests, with a separate `TransportSecurity` instance. */
 export class SecureEndpoint {
   readonly counts = mapCounters(() => 0);
   readonly errors: string[] = [];
@@ -110,7 +110,7 @@ export class SecureEndpoint {
     this.socket = this.security.sockets(audience, isPublisher, options.keyName).open({ bind }) as SecureSocket;
   }
 
-  /** Number of sessions with all peers, also those that are not confirmed. */
+  /** The number of security sessions with all peers, including unconfirmed sessions. */
   get sessionCount(): number {
     const { keyring } = this.security.socketDependencies;
     return keyring
@@ -140,7 +140,7 @@ export class SecureEndpoint {
     return content;
   }
 
-  /** An authentic initiation with a random payload. */
+  /** Builds a correctly authenticated handshake initiation for `receiver`, with a random payload. */
   initiationWith(receiver: SecureEndpoint, random: SeededRandom): Uint8Array {
     const { crypto, keyring } = this.security.socketDependencies;
     const { publicKey } = (receiver.security.socketDependencies.keyring.ownKey as OwnKey).peer;

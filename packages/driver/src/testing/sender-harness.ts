@@ -43,7 +43,7 @@ export const RECEIVER_PORT = 20121;
 const COUNTER_COUNT = 256;
 const COUNTER_LENGTH = 128;
 const STATE_COUNT = 16;
-/** Counter ids of the first publication. Each additional publication uses the next ten. */
+/** The first counter id of the first publication. Each publication uses a range of ten ids. */
 const FIRST_COUNTER_ID = 60;
 const COUNTERS_PER_PUBLICATION = 10;
 export const DESTINATIONS_COUNTER_ID = 50;
@@ -116,7 +116,7 @@ export function multiDestinationChannel(mode: 'manual' | 'dynamic' | 'response',
   });
 }
 
-/** A publication from the perspective of its publisher and the conductor. */
+/** A publication that the test controls, acting as both its publisher and the conductor. */
 export class ManualPublication {
   readonly spec: SenderPublicationSpec;
   readonly log: LogBuffers;
@@ -149,7 +149,7 @@ export class ManualPublication {
     return this.#counter(this.spec.flowControlReceiversCounterId);
   }
 
-  /** Publishes a message with a payload of `length` bytes with the value `fill`. @returns the new position. */
+  /** Publishes a message of `length` bytes, each set to `fill`. @returns the new position. */
   publish(length: number, fill = 0xaa): number {
     for (;;) {
       const position = appendMessageExclusive(this.#publisher, new Uint8Array(length).fill(fill), 0, length, undefined);
@@ -181,9 +181,9 @@ export class SenderHarness {
   readonly stateMemory = createStateMemory(STATE_COUNT);
   readonly sender: Sender;
   readonly peers: ReceiverPeer[] = [];
-  /** Commands from the sender to the conductor that no test has taken yet. */
+  /** Commands from the sender to the conductor. `take` removes them. */
   readonly conductorCommands: ConductorCommand[] = [];
-  /** Whether the conductor accepts commands. */
+  /** Whether the fake conductor drains its command queue. If false, the queue fills up. */
   isConductorAwake = true;
   #publicationCount = 0;
 
@@ -210,7 +210,7 @@ export class SenderHarness {
     this.sender.onStart();
   }
 
-  /** Runs passes of the sender and advances virtual time between them. @returns the total amount of work. */
+  /** Runs duty cycles of the sender and advances virtual time between them. @returns the total amount of work. */
   run(durationNs: number, stepNs = MS): number {
     let work = 0;
     for (let passedNs = 0; passedNs < durationNs; passedNs += stepNs) {
@@ -220,7 +220,7 @@ export class SenderHarness {
     return work;
   }
 
-  /** One pass. Time does not advance. */
+  /** Runs one duty cycle of the sender. Time does not advance. */
   pass(): number {
     const work = this.sender.doWork();
     for (const peer of this.peers) {
@@ -255,7 +255,7 @@ export class SenderHarness {
     return opened.localAddress;
   }
 
-  /** Adds a receiver's socket. It sends to the address `sender`. */
+  /** Adds a fake receiver that sends its frames to the address `sender`. */
   peer(sender: SocketAddress, bind = ipv4(RECEIVER_ADDRESS, RECEIVER_PORT), group?: SocketAddress): ReceiverPeer {
     const address = sender.address === '0.0.0.0' ? ipv4(SENDER_ADDRESS, sender.port) : sender;
     const peer = new ReceiverPeer(this.receiverPlatform, bind, address, group);
@@ -264,7 +264,7 @@ export class SenderHarness {
     return peer;
   }
 
-  /** Creates a publication with its log, like the conductor. The sender does not know the publication yet. */
+  /** Creates a publication with its log, as the conductor does, but does not add it to the sender. */
   create(overrides: Partial<SenderPublicationSpec> = {}, start = { termCount: 0, termOffset: 0 }): ManualPublication {
     const index = this.#publicationCount++;
     const counterId = FIRST_COUNTER_ID + index * COUNTERS_PER_PUBLICATION;

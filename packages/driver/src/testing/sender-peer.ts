@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A plain socket in place of a sender: sends any frame for a test, valid or malformed, and records the replies. For
- * tests.
+ * A fake sender for tests. It is a plain socket that can send any frame, valid or malformed, and records the replies.
  */
 import {
   DATA_HEADER_BLOCK_LENGTH,
@@ -22,7 +21,7 @@ import { ipv4 } from './receiver-peer.ts';
 export const MTU_LENGTH = 1408;
 export const SESSION_ID = 0x7a11;
 export const STREAM_ID = 1001;
-export const INITIAL_TERM_ID = 0x7fffffff; // the second term id overflows
+export const INITIAL_TERM_ID = 0x7fffffff; // the maximum int32, so that the next term id overflows
 export const RECEIVER_ID = -0x123456789abcdefn;
 export const SENDER_ADDRESS = '10.0.0.1';
 export const RECEIVER_ADDRESS = '10.0.0.2';
@@ -56,7 +55,7 @@ export interface SetupOptions extends FrameOptions {
 
 export class SenderPeer {
   readonly socket: DatagramSocket;
-  /** Replies that were not taken yet. */
+  /** The replies from the receiver. The `take` methods remove them. */
   readonly frames: SentFrame[] = [];
   target: SocketAddress;
   readonly #buffer = AtomicBuffer.allocate(SCRATCH_LENGTH);
@@ -88,7 +87,7 @@ export class SenderPeer {
     return taken;
   }
 
-  /** The received frames of this type. */
+  /** Removes the received frames of this type, and returns their decoded fields. */
   takeFields(type: number): DissectedFields[] {
     return this.take(type).map(({ fields }) => fields);
   }
@@ -98,8 +97,8 @@ export class SenderPeer {
   }
 
   /**
-   * Sends ten SETUP frames. A receiver limits its feedback in proportion to the bytes that it has received, so these
-   * frames let the receiver respond freely for a while.
+   * Sends ten SETUP frames. A receiver limits its replies in proportion to the bytes that it has received, so these
+   * frames keep that limit from affecting the test for a while.
    */
   buildReplyCredit(): void {
     for (let i = 0; i < 10; i++) {
@@ -181,7 +180,7 @@ export function dataFrame(position: number, payload: Uint8Array, options: FrameO
   return buffer.bytes;
 }
 
-/** The header of a PAD frame for `length` bytes. */
+/** Builds the header of a PAD frame that covers `length` bytes. */
 export function padFrame(position: number, length: number): Uint8Array {
   const bytes = dataFrame(position, new Uint8Array(0));
   const header = new DataHeaderFlyweight().wrap(new AtomicBuffer(bytes), 0);

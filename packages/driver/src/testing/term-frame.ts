@@ -9,7 +9,7 @@ export function putFrame(term: AtomicBuffer, termId: number, offset: number, len
   term.putInt32Release(offset, length);
 }
 
-/** Writes a frame header without its length, like a receiver that has not finished. The length is written last. */
+/** Writes a frame header without its length. The length is written last, so this simulates a partly written frame. */
 export function beginFrame(term: AtomicBuffer, termId: number, offset: number): void {
   term.putInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, offset);
   term.putInt32(offset + DATA_HEADER_TERM_ID_OFFSET, termId);

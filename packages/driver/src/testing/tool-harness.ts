@@ -113,7 +113,7 @@ export class ToolHarness {
     };
   }
 
-  /** Lets virtual time pass until `work` is done. */
+  /** Advances virtual time until the promise `work` settles. */
   async run<T>(work: Promise<T>): Promise<T> {
     let isDone = false;
     const end = (): void => {

@@ -39,7 +39,7 @@ export interface StatOptions {
   readonly filter: CounterFilter;
 }
 
-/** Samples the driver for a few seconds, and prints the findings. @throws AeronError as `openCncFile`. */
+/** Prints a snapshot of the driver's counters, once or repeatedly. @throws the errors of `openCncFile`. */
 export async function* aeronStat(context: ToolContext, options: StatOptions): AsyncGenerator<string> {
   const reader = await DriverSnapshotReader.open(context);
   try {
@@ -67,9 +67,10 @@ const SAMPLE_INTERVAL_MS = 500;
 const SHOWN_SYMPTOM_COUNT = 5;
 const WATCH_MS = MIN_DURATION_MS + 2 * SAMPLE_INTERVAL_MS;
 
-/** Samples the driver for a few seconds, and prints the findings. @throws AeronError as `openCncFile`. */
+/** Samples the driver for a few seconds, and prints the findings. @throws the errors of `openCncFile`. */
 export async function* explainStat(context: ToolContext): AsyncGenerator<string> {
-  (await openCncFile(context)).close(); // waits for a driver that is starting, and fails like the other tools
+  // opened only to wait for a starting driver, and to fail in the same way as the other tools
+  (await openCncFile(context)).close();
   const observer = new MachineObserver(context.platform, [context.directory]);
   let drivers = observer.sample();
   for (let watchedMs = 0; watchedMs < WATCH_MS; watchedMs += SAMPLE_INTERVAL_MS) {
@@ -101,7 +102,7 @@ function findingToJson({ code, severity, text, advice, symptoms }: Finding): obj
 }
 
 export function formatFinding({ severity, text, advice, symptoms = [] }: Finding): string[] {
-  // Symptoms of different streams can have the same text.
+  // Remove duplicates, because symptoms of different streams can have the same text.
   const texts = [...new Set(symptoms.map((symptom) => symptom.text))];
   const hiddenCount = texts.length - SHOWN_SYMPTOM_COUNT;
   return [
@@ -109,7 +110,7 @@ export function formatFinding({ severity, text, advice, symptoms = [] }: Finding
     `${severity}: ${text}`,
     `  ${advice}`,
     ...texts.slice(0, SHOWN_SYMPTOM_COUNT).map((symptom) => `  symptom: ${symptom}`),
-    ...(hiddenCount > 0 ? [`  ${formatCount(hiddenCount, 'more symptom')}, which --json lists`] : []),
+    ...(hiddenCount > 0 ? [`  ${formatCount(hiddenCount, 'more symptom')}. Use --json to list all`] : []),
   ];
 }
 
@@ -122,7 +123,7 @@ export interface StatArguments {
   readonly filter: CounterFilter;
 }
 
-/** Parses the `name=value` arguments. @throws AeronError INVALID_ARGUMENT, which names the invalid one. */
+/** Parses the `name=value` arguments. @throws AeronError INVALID_ARGUMENT, whose message names the invalid argument. */
 export function parseStatArguments(args: readonly string[]): StatArguments {
   let result: StatArguments = { filter: {} };
   for (const argument of args) {
@@ -154,14 +155,14 @@ export function parseWatch(text: string): boolean {
 }
 
 /**
- * A number without a unit is seconds, as in Java Aeron.
+ * Parses the `delay` argument. A number without a unit is seconds, as in Java Aeron.
  *
  * @throws AeronError INVALID_ARGUMENT unless the delay is above 0.
  */
 function parseDelayMs(text: string): number {
   const delayMs = parseDurationMs(/^\d+$/.test(text) ? `${text}s` : text);
   if (delayMs === undefined || delayMs === 0) {
-    throw invalid(withFields`expected seconds above 0, or ${DURATION_FORMS}: delay=${text}`);
+    throw invalid(withFields`expected a number of seconds above 0, or ${DURATION_FORMS}: delay=${text}`);
   }
   return delayMs;
 }

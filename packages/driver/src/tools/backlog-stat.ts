@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** backlog-stat: shows where the bytes of each stream are pending. @source aeron-samples/BacklogStat */
+/**
+ * backlog-stat: shows how many bytes of each stream are waiting at the sender and at each subscriber. @source
+ * aeron-samples/BacklogStat
+ */
 
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
 import { printable } from '@aeron/core/internal';
@@ -14,7 +17,7 @@ export interface BacklogOptions {
   readonly all: boolean;
 }
 
-/** Prints the backlog of each stream. @throws AeronError as `openCncFile`. */
+/** Prints the backlog of each stream. @throws the errors of `openCncFile`. */
 export async function* backlogStat(context: ToolContext, options: BacklogOptions): AsyncGenerator<string> {
   const snapshot = await takeSnapshot(context);
   warnIfDriverStopped(context, snapshot);
@@ -68,7 +71,7 @@ function subscriberLine(
 /** All positions are stream positions in bytes. */
 export interface PublisherBacklog {
   readonly registrationId: number;
-  /** Sampled by the driver, so it can be less than the current position. */
+  /** The publisher's position when the driver last sampled it. The current position can be higher. */
   readonly position: bigint;
   readonly remainingWindow: bigint;
 }
@@ -193,13 +196,13 @@ function computeSubscriberBacklog(
 interface BoundedPosition {
   readonly registrationId: number;
   readonly position: bigint;
-  /** The limit or high-water mark. */
+  /** The upper bound of the position: the limit of a publisher or sender, or the high-water mark of a receiver. */
   readonly bound: bigint;
 }
 
 /**
- * Finds a position counter and the counter of its bound. A missing counter counts as 0. If there are several counters
- * of a type, the last one is used.
+ * Finds a position counter, and the counter of its limit or high-water mark. A missing counter counts as 0. If there
+ * are several counters of a type, the last one is used.
  */
 function findBoundedPosition(
   counters: readonly StreamCounter[],

@@ -16,7 +16,7 @@ import { checkDriverAlive, openCncFile } from './driver-files.ts';
 import { jsonLine } from './text.ts';
 import { joinLines, type ToolContext } from './tool-context.ts';
 
-/** Names for the status values, for example `busy-spin`. */
+/** Maps each status name of the controllable idle strategy, such as `busy-spin`, to its counter value. */
 export const IDLE_STATUS_NAMES: ReadonlyMap<string, number> = new Map(
   Object.entries(ControllableIdle).map(([name, status]) => [name.toLowerCase().replaceAll('_', '-'), status]),
 );
@@ -31,7 +31,10 @@ export function parseIdleStatus(text: string): number {
   return status;
 }
 
-/** Sets the status. @throws AeronError as `openCncFile`; DRIVER_TIMEOUT without a driver; AERON without the counter. */
+/**
+ * Sets the idle strategy's status counter. @throws the errors of `openCncFile`; DRIVER_TIMEOUT if no driver is running;
+ * AERON if the counter does not exist.
+ */
 export async function* setControllableIdle(context: ToolContext, status: number): AsyncGenerator<string> {
   const cnc = await openCncFile(context, 'read-write');
   try {
@@ -44,7 +47,9 @@ export async function* setControllableIdle(context: ToolContext, status: number)
     const previous = counters.getCounterValue(counterId);
     counters.valuesBuffer.putInt64Release(counterOffset(counterId), status);
     if (previous === ControllableIdle.NOT_CONTROLLED) {
-      context.printWarning('The status was 0: probably no agent of this driver uses the idle strategy `controllable`.');
+      context.printWarning(
+        'The previous status was 0 (not controlled), so probably no agent of this driver uses the idle strategy `controllable`.',
+      );
     }
     yield context.json
       ? jsonLine({ path: cnc.path, counterId, previous, status })

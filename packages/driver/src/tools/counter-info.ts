@@ -15,7 +15,7 @@ import {
 } from '@aeron/codecs/internal';
 import { addTo, type CopiedCounter } from '../observe/counter-table.ts';
 
-/** Key layout by type id. */
+/** The layout of a counter's key, by the counter's type id. */
 const KEY_KINDS = new Map<number, string>(Object.values(DRIVER_COUNTERS).map(({ typeId, key }) => [typeId, key]));
 export const CHANNEL_STATUS_TYPE_IDS: ReadonlySet<number> = new Set([
   DRIVER_COUNTERS.SEND_CHANNEL_STATUS.typeId,

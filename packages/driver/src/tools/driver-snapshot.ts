@@ -9,7 +9,7 @@ import { type CopiedCounter, CounterTable } from '../observe/counter-table.ts';
 import { type DriverFileContext, driverStoppedMessage, openCncFile } from './driver-files.ts';
 import type { ToolContext, ToolPlatform } from './tool-context.ts';
 
-/** The values in a driver's file at one moment. Times are epoch ms. */
+/** The header values of a driver's CnC file at one point in time. Times are Unix time in milliseconds. */
 export interface DriverFileInfo {
   readonly timestampMs: number;
   /** Path of the command-and-control file. */
@@ -27,7 +27,7 @@ export interface DriverSnapshot extends DriverFileInfo {
   readonly counters: readonly CopiedCounter[];
 }
 
-/** If the heartbeat is older than this, check whether another driver uses the directory. */
+/** If the heartbeat is older than this, the reader checks whether a new driver has started in the directory. */
 const STALE_HEARTBEAT_AGE_MS = 2_000;
 
 export class DriverSnapshotReader {

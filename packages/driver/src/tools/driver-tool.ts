@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * driver-tool: shows the driver of a directory and its start time, checks whether it is running, or requests its
- * termination.
+ * driver-tool: describes the driver that uses a directory, checks whether it is running, or asks it to terminate.
  *
  * @source aeron-samples/DriverTool, driver_tool.c
  */

@@ -22,9 +22,9 @@ import { cncFileLine, joinLines, type ToolContext } from './tool-context.ts';
 const LOG_ALIGNMENT = 8;
 
 export interface ErrorStatOptions {
-  /** A file with an error log, instead of the driver's. */
+  /** A file whose error log is read instead of the driver's error log. */
   readonly file?: string | undefined;
-  /** Offset of the log in that file, bytes. */
+  /** The byte offset of the error log in `file`. */
   readonly fileOffset: number;
 }
 

@@ -11,8 +11,8 @@ import { bytesToNumberLE, numberToBytesLE } from '@noble/curves/utils.js';
 const { BASE, Fn: scalars } = ed25519.Point;
 const SCALAR_LENGTH = 32;
 /**
- * The prefix that XEdDSA puts before the input of the nonce's hash. The prefix, 2^256 - 2, is not a valid curve point.
- * The input of the signature's other hash starts with a valid point, so the two inputs can never be equal.
+ * The prefix of the hash input from which XEdDSA derives the nonce. Its value, 2^256 - 2, is not a valid curve point.
+ * The signature's other hash input starts with a valid point, so the two inputs can never be equal.
  */
 const NONCE_PREFIX = numberToBytesLE(2n ** 256n - 2n, SCALAR_LENGTH);
 

@@ -103,7 +103,7 @@ export interface ScreenLine {
   readonly style: LineStyle;
 }
 
-/** The input for a frame. */
+/** The data from which one frame of the screen is drawn. */
 export interface ScreenView {
   readonly snapshot: DriverSnapshot;
   /** The previous snapshot. Undefined for the first frame. */
@@ -129,7 +129,7 @@ export function pageLength(rows: number): number {
   return Math.max(rows - FIXED_ROWS, 1);
 }
 
-/** The lines of the frame. They fit into the available lines and columns. */
+/** Returns the lines of one frame, truncated to the terminal's rows and columns. */
 export function screenLines(view: ScreenView): ScreenLine[] {
   const { snapshot, previous, rows, columns, top } = view;
   const before = new Map(previous?.counters.map((row) => [row.id, row]));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * log-inspector: shows the whole content of a log file of a publication or an image, in use or not. Reads only.
+ * log-inspector: dumps the log buffer file of a publication or an image, even while it is in use. Read-only.
  *
  * @source aeron-samples/LogInspector, LogInspectorCli
  */
@@ -88,7 +88,7 @@ function tailLine({ termOffset, termId, rawTail, position }: TailInfo, index: nu
   return `Index ${index} Term Meta Data termOffset=${termOffset} termId=${termId} rawTail=${rawTail} position=${position}`;
 }
 
-/** A frame header in Aeron's format. */
+/** Formats a frame header as Java Aeron prints it. */
 function headerText(header: DataHeaderFlyweight): string {
   const { frameLength, version, type, termOffset, sessionId, streamId, termId, reservedValue } = header;
   return (
@@ -177,7 +177,7 @@ export function* bodyText(
 
 /** A decoded tail counter. */
 export interface TailInfo {
-  /** Can exceed the term length. */
+  /** The tail's offset in its term. It can exceed the term length. */
   readonly termOffset: number;
   readonly termId: number;
   readonly rawTail: bigint;
@@ -196,7 +196,7 @@ export interface LogInfo {
   /** The position at which the stream ends. It is the maximum int64 until the end is known. */
   readonly endOfStreamPosition: bigint;
   readonly defaultHeader: DataHeaderFlyweight;
-  /** One per partition. */
+  /** The tail counter of each of the three terms. */
   readonly tails: readonly TailInfo[];
 }
 
@@ -229,24 +229,24 @@ function tailInfo({ metadata, termLength, initialTermId }: LogBuffers, index: nu
   };
 }
 
-// Iterates over the frames of a term in any state: while it is written, after a loss, or corrupt. Reads only, and never
-// beyond the term.
+// Iterates over the frames of a term, even if the term is being written, has gaps, or is corrupt. It never writes, and
+// never reads beyond the term.
 
 /**
- * - `frame`: complete.
+ * - `frame`: a complete frame.
  * - `zeros`: no frame; the iteration continues after the zeros.
- * - `remaining`: no frame, or an incomplete one; the iteration ends.
+ * - `rest`: no frame, or an incomplete one; the iteration ends.
  */
 export type FrameSlotKind = 'frame' | 'zeros' | 'rest';
 
-/** A position in a term where a header can be. */
+/** An offset in a term at which a frame header may start. */
 export interface FrameSlot {
   readonly kind: FrameSlotKind;
   /** Offset in the term, bytes. */
   readonly offset: number;
-  /** Valid until the next step of the iteration. */
+  /** The frame header. The flyweight is reused, so it is valid only until the next step of the iteration. */
   readonly header: DataHeaderFlyweight;
-  /** The data after the header, limited to the term. */
+  /** The offset of the data after the header. `bodyLength` is capped at the end of the term. */
   readonly bodyOffset: number;
   readonly bodyLength: number;
 }

@@ -33,7 +33,7 @@ export async function* lossStat(context: ToolContext): AsyncGenerator<string> {
   }
 }
 
-/** Header, one line per stream, and the number of streams. */
+/** Formats the report: a header, one line per stream, and the number of streams. */
 function lossLines(losses: readonly StreamLoss[]): string[] {
   return [HEADER, ...losses.map(lossLine), `${losses.length} loss entries`];
 }

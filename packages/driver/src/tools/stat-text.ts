@@ -25,7 +25,7 @@ export function statHeader(snapshot: DriverSnapshot): string {
   return `${formatTime(timestampMs)} - Aeron Stat (CnC v${formatVersion(cncVersion)}), pid ${pid}, heartbeat age ${age}ms`;
 }
 
-/** Width of the largest possible counter id. */
+/** Returns the number of digits in the largest possible counter id. */
 export function counterIdWidth({ maxCounterId }: DriverSnapshot): number {
   return digitCount(maxCounterId);
 }

@@ -37,7 +37,7 @@ export interface PositionCounter {
 export interface StreamPositions {
   readonly sessionId: number;
   readonly streamId: number;
-  /** The channel URI. Counters may truncate the URI, so this is the longest version in their keys and labels. */
+  /** The channel URI. Counter keys and labels may truncate it, so this is the longest version found in any of them. */
   readonly channel: string;
   readonly positions: readonly PositionCounter[];
 }
@@ -75,8 +75,8 @@ function nameOfLabel(label: string): string {
 }
 
 /**
- * Extracts the channel from a counter's label, which fits more of a long URI than the key. A subscriber's label ends
- * with the join position, which this function removes.
+ * Extracts the channel from a counter's label, which has more room for a long URI than the counter's key. A
+ * subscriber's label ends with the join position, which this function removes.
  */
 function channelOfLabel({ typeId, label }: StreamCounter): string {
   const start = label.indexOf('aeron:');

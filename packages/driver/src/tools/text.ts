@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How the tools print times, JSON, numbers, and text that another process wrote. */
+/** Formats times, JSON and numbers for the tools' output. */
 
 import { jsonText } from '@aeron/core/internal';
 

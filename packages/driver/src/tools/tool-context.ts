@@ -93,13 +93,13 @@ function noDriverAdvice(platform: ToolPlatform, directory: string): string[] {
 
 // Settings of the tools. Options take precedence over properties (`-D`) and the environment.
 
-/** How to find the driver. */
+/** The settings with which a tool finds and maps the driver's files. */
 export const toolSettings = settingsTable({
   aeronDirectoryName: directorySettings.rows.aeronDirectoryName,
   mappingProvider: directorySettings.rows.mappingProvider,
 });
 
-/** The file that error-stat reads. */
+/** The settings that select the file that error-stat reads. */
 export const errorStatSettings = settingsTable({
   errorFileName: text({
     property: 'aeron.samples.error.file.name',
