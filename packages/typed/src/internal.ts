@@ -3,5 +3,5 @@
 
 export { servedMemberSettings } from './launcher/serve.ts';
 
-/** Loads the aeron-typed command. A member does not need its code. */
+/** Loads the aeron-typed command lazily, because a member does not need that code. */
 export const loadTypedToolProgram = async () => (await import('./tools/program.ts')).typedToolProgram;

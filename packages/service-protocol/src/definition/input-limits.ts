@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Bounds the cost of validating a caller's input. For a log entry, the bounds are deterministic counts, so all members
- * reject the same inputs, also on replay. Before an input is logged, only one member validates it, so a timeout can
- * apply too.
+ * reject the same inputs, even during a replay. Before an input is written to the log, only one member validates it, so
+ * a timeout can apply too.
  */
 import { AeronError, withFields } from '@aeron/base/internal';
 import { MAX_DEPTH } from '../wire/frozen-copier.ts';
@@ -10,14 +10,11 @@ import { valueCountOf } from '../wire/value-counts.ts';
 import { isSmall, type Schema, validate } from './shape.ts';
 import { isRecord } from './stored-values.ts';
 
-/**
- * How many reads a schema may make: the lower of 1000 per value in the input, and 20 per value that `maxInputValues`
- * allows.
- */
+/** The limit on a schema's property reads is the lower of 1000 per value in the input and 20 × `maxInputValues`. */
 const READS_PER_VALUE = 1000;
 const READS_PER_ALLOWED_VALUE = 20;
 
-/** A schema's timeout is a base, plus an allowance for each value and each byte of the input. */
+/** The validation timeout is a base time, plus extra time for each value and each byte of the input. */
 const BASE_LIMIT_MS = 100;
 const VALUES_PER_MS = 32;
 const BYTES_PER_MS = 1024;
@@ -28,7 +25,7 @@ const BYTES_PER_MS = 1024;
  */
 const MAX_INLINE_LENGTH = 64;
 
-/** The part of the platform that interrupts a schema. */
+/** The platform function that interrupts a schema validation after a timeout. */
 export interface Interrupter {
   runWithTimeout<Result>(limitMs: number, run: () => Result): { readonly result: Result } | undefined;
 }
@@ -79,7 +76,7 @@ export function runWithTimeout<Result>(host: Interrupter, input: unknown, run: (
  *
  * @param input a value without an `inputSizeProblem`.
  * @returns whether the schema may have changed the input. That is possible because the copy shares the memory of large
- * byte arrays: a new ArrayBuffer costs far more than a comparison with the original.
+ *   byte arrays. Copying those would cost far more than comparing them with the original afterwards.
  * @throws AeronError INVALID_ARGUMENT if the schema reads too much, or finds an issue.
  */
 export function requireBoundedValidation(schema: Schema, input: unknown, maxInputValues: number): boolean {
@@ -112,7 +109,7 @@ export function requireBoundedValidation(schema: Schema, input: unknown, maxInpu
       throw error;
     }
   }
-  onReads(0); // the schema may have caught the error
+  onReads(0); // check the limit again, because the schema may have caught the limit error
   return usedByteCounters > 0;
 }
 
@@ -169,9 +166,9 @@ function proxyOf(value: unknown, onReads: OnReads): unknown {
 }
 
 /**
- * Counts the reads of one byte array, because a record schema treats each byte as a field. Node's functions would not
- * accept a proxy as a byte array, so only the copy's prototype is a proxy. A `for … in` loop requests that prototype's
- * keys before the first iteration, and all bytes are counted at that point.
+ * Counts the reads of one byte array, because a schema for objects treats each byte as a field. Node's functions would
+ * not accept a proxy as a byte array, so the schema gets a real byte array whose prototype is a proxy. A `for … in`
+ * loop requests that prototype's keys before the first iteration, and all bytes are counted at that point.
  */
 class ByteCounter implements ProxyHandler<object> {
   readonly #Bytes = class extends Uint8Array {};
@@ -200,8 +197,8 @@ class ByteCounter implements ProxyHandler<object> {
 }
 
 /**
- * A pool of `ByteCounter` objects. Each has its own prototype, which V8's hidden classes would keep alive in the old
- * generation, so creating one per call is costly.
+ * A pool of `ByteCounter` objects. Creating one per call is costly: each has its own prototype, which V8's hidden
+ * classes keep alive in the old generation.
  */
 const byteCounters: ByteCounter[] = [];
 const MAX_KEPT_BYTE_COUNTERS = 256;

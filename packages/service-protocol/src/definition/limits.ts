@@ -26,7 +26,7 @@ const HEAP_FRACTIONS: Readonly<Record<keyof MemoryLimits, number>> = {
 const SAFE_HEAP_FRACTION = 3 / 4;
 const SNAPSHOT_DISK_FRACTION = 1 / 32;
 const SNAPSHOT_RESERVE_FRACTION = 1 / 8;
-/** The floor for the limits derived from the disk reserve, so that a few maximum-size responses always fit. */
+/** The minimum for the limits derived from the disk reserve, so that a few maximum-size responses always fit. */
 const MIN_RESERVE_BOUND = 2 * 1024 ** 2;
 /** The lowest limit that an operator can set. A lower one would leave no capacity even for a single client. */
 const MIN_LIMIT_LENGTH = 64 * 1024;
@@ -47,7 +47,7 @@ export interface LimitInfo {
 }
 
 export interface EffectiveRules extends Rules {
-  /** Replaces `topicDiskBytes` for anonymous callers, who all count as one. Unlimited unless that limit was set. */
+  /** The `topicDiskBytes` limit that all anonymous callers share. Unlimited unless `topicDiskBytes` was set. */
   readonly anonymousDiskBytes: number;
 }
 
@@ -89,7 +89,7 @@ export function snapshotBounds({ diskBytes, reserveBytes }: Pick<LimitInfo, 'dis
 /**
  * Returns the default disk limits per caller. All callers together may use twice the per-caller limit. So topics take
  * at most two thirds of the unreserved disk, which leaves a third for the log, and dead letters take at most half of
- * the disk reserve. The reserve counts as at most three quarters of the disk.
+ * the disk reserve. For this calculation, the reserve is capped at three quarters of the disk.
  */
 function defaultDiskLimits({ diskBytes, reserveBytes }: LimitInfo): Omit<DiskLimits, 'eventDiskBytes'> {
   const reservedBytes = Math.min(reserveBytes, (3 / 4) * diskBytes);

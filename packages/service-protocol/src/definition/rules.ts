@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One version of a service as data, and its schema hash. */
+/** Defines `Rules`, the declarations and handlers of one service version, and computes their schema hash. */
 import {
   ConfigurationError,
   type Duration,
@@ -30,7 +30,7 @@ import {
 const MIB = 1024 ** 2;
 /** Names reserved by the client object. A method named `then` would make the client look like a promise. */
 const CLIENT_NAMES = ['events', 'status', 'activate', 'topic', 'setLimit', 'close', 'cluster', 'then'];
-/** Permissions that belong to no handler or event. */
+/** The names of the special permissions, which refer to no handler or event. */
 const PERMISSION_NAMES = ['*', 'consumers', 'topics', 'admin'];
 const RESERVED_NAMES = [...CLIENT_NAMES, ...PERMISSION_NAMES];
 
@@ -51,12 +51,9 @@ export interface Rules extends Readonly<Record<HandlerKind, ReadonlyMap<string, 
   /** The declared limits, with defaults for the others. `withEffectiveLimits` may lower the defaults. */
   readonly limits: ServiceLimits;
   readonly declaredLimits: ReadonlySet<string>;
-  /**
-   * The permissions of `allow`. For commands and queries, these functions get no input, and are checked before the
-   * schema.
-   */
+  /** The permissions added with `allow`. Those of commands and queries get no input, and run before validation. */
   readonly permissions: ReadonlyMap<string, Permission>;
-  /** The permissions of `allowInput`, which get the valid input of a command or a query. */
+  /** The permissions added with `allowInput`. They get the validated input of a command or a query. */
   readonly inputPermissions: ReadonlyMap<string, Permission>;
   readonly hasTopics: boolean;
   readonly publishes: ReadonlyMap<string, TopicSchemas[string]>;
@@ -98,7 +95,7 @@ export const NO_RULES: Rules = {
   previous: undefined,
 };
 
-/** Returns the service rules with one more handler. @throws ConfigurationError. */
+/** Returns the rules of the next service version, which inherit from `previous`. @throws ConfigurationError. */
 export function nextRules(
   previous: Rules,
   options: VersionOptions<Record<string, TableDeclaration>, Schemas, Schemas, TopicSchemas> & UpgradeOptions<never>,
@@ -177,7 +174,7 @@ function resolveLimits(previous: ServiceLimits, declared: object): ServiceLimits
 function indexesOf([tableName, declared]: [string, TableDeclaration]): [string, Map<string, IndexSpec>] {
   check(
     isValidName(tableName) && Array.isArray(declared?.indexes),
-    withFields`expected a name and the result of table(): name=${tableName}`,
+    withFields`each entry of state needs a valid table name and a value created by table(): name=${tableName}`,
   );
   const indexes = new Map<string, IndexSpec>();
   for (const [name, spec] of declared.indexes) {
@@ -218,7 +215,7 @@ export function withPermission(
   check(kind === 'permissions' || isCall, withFields`allowInput takes the name of a command or a query: name=${name}`);
   check(
     kind === 'inputPermissions' || !(isCall || name === '*') || permission.length < 2,
-    withFields`this permission runs before schema validation, so it receives no input. Use allowInput with the name of a call: name=${name}`,
+    withFields`this permission runs before schema validation, so it receives no input. To check the input, use allowInput with the name of a command or a query: name=${name}`,
   );
   const isNew = rules[kind].get(name) === rules.previous?.[kind].get(name);
   check(isNew, withFields`a service version defines two permissions for the same name: name=${name}`);
@@ -280,8 +277,8 @@ const SCHEMA_HASH_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<stri
 };
 
 /**
- * Returns the schema hash of a version, which consists of one hash for each part. It covers neither code, nor queries,
- * nor non-unique indexes, so a release can change those within a version. The hash stays the same when older versions
+ * Returns the schema hash of a version, which consists of one hash for each part. It does not cover handler code,
+ * queries or non-unique indexes, so those can change without a new version. The hash stays the same when older versions
  * are removed from the code.
  */
 export function schemaHashOf(rules: Rules): string {

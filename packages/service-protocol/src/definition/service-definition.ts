@@ -35,7 +35,7 @@ import {
 
 const VERSION_NAMES = ['version', 'state', 'events', 'errors', 'limits', 'topics', 'publishes'];
 
-/** A shape with more handlers. */
+/** The service type `S`, extended with more timers, commands and queries. */
 export type WithHandlers<S extends Shape, Timers, Commands, Queries> = Shape<
   S['state'],
   S['events'],
@@ -46,7 +46,7 @@ export type WithHandlers<S extends Shape, Timers, Commands, Queries> = Shape<
   S['topics']
 >;
 
-/** A shape with more tables, events, errors and topics. */
+/** The service type `S`, extended with more tables, events, errors and topics. */
 export type Upgraded<S extends Shape, State, Events, Errors, Topics = None> = Shape<
   Merged<S['state'], State>,
   Merged<S['events'], Events>,
@@ -57,7 +57,7 @@ export type Upgraded<S extends Shape, State, Events, Errors, Topics = None> = Sh
   Merged<S['topics'], Topics>
 >;
 
-/** Maps the name of each command and query to the type of its valid input. */
+/** Maps the name of each command and query to the type of its validated input. */
 export type CallInputs<S extends Shape> = {
   [Name in keyof (S['commands'] & S['queries'])]: (S['commands'] & S['queries'])[Name] extends [infer Input, unknown]
     ? OutputOf<Input>
@@ -82,7 +82,7 @@ export interface Definition<S extends Shape = Shape> {
   readonly rules: Rules;
 }
 
-/** The context of the commands of a service, for functions that they share: `ContextOf<typeof ledger>`. */
+/** The context type of a service's commands, for helper functions that they share: `ContextOf<typeof ledger>`. */
 export type ContextOf<Service extends Definition> = Context<NonNullable<Service['shape']>>;
 
 /** A service with all its versions. It is immutable: each method returns a new one. */
@@ -97,7 +97,7 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
     this.rules = rules;
   }
 
-  /** The newest version. */
+  /** The number of the newest version in this definition. */
   get version(): number {
     return this.rules.version;
   }
@@ -123,7 +123,9 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
     return this.#with('queries', name, { schema: input, run });
   }
 
-  /** Adds or replaces a timer. It runs as a command does, under the version that is current when it expires. */
+  /**
+   * Adds or replaces a timer. Its handler runs like a command, in the service version that is active when it expires.
+   */
   timer<Name extends string, Input extends Schema>(
     name: Name,
     input: Input,
@@ -155,9 +157,9 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
   }
 
   /**
-   * Adds a permission that needs the input of a command or a query. It is checked after the schema, and gets the valid
-   * input. Like `allow`, it replaces `*` for this call. A call can have both permissions, and then both must return
-   * true.
+   * Adds a permission that needs the input of a command or a query. It runs after schema validation, and gets the
+   * validated input. Like `allow`, it overrides the default permission `*` for this call. A call can have both
+   * permissions, and then both must return true.
    */
   allowInput<Name extends keyof CallInputs<S> & string>(
     name: Name,
@@ -204,11 +206,11 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
 /**
  * Starts the definition of a replicated service.
  *
- *     const counter = defineService({ version: 1, state: { counts: table<number>() } })
- *       .command('add', v.string(), ({ state }, id) => state.counts.set(id, (state.counts.get(id) ?? 0) + 1))
- *       .query('count', v.string(), ({ state }, id) => state.counts.get(id) ?? 0);
+ * const counter = defineService({ version: 1, state: { counts: table<number>() } }) .command('add', v.string(), ({
+ * state }, id) => state.counts.set(id, (state.counts.get(id) ?? 0) + 1)) .query('count', v.string(), ({ state }, id) =>
+ * state.counts.get(id) ?? 0);
  *
- * @throws ConfigurationError, as do the methods of the result.
+ * @throws ConfigurationError for an invalid definition. The methods of the result can throw it too.
  */
 export function defineService<
   State extends Record<string, TableDeclaration> = None,

@@ -16,26 +16,26 @@ import { valueCountOf } from '../wire/value-counts.ts';
 /** The types that a table can have as keys. */
 export type TableKey = string | number | bigint;
 
-/** The deeply read-only type in which a table returns a row. */
+/** A deeply read-only version of a type. Tables return their rows as this type. */
 export type Frozen<Value> = Value extends Uint8Array | Date | string | number | bigint | boolean
   ? Value
   : { readonly [Key in keyof Value]: Frozen<Value[Key]> };
 
-/** The bounds of an index range, on the values of one field. */
+/** The lower and upper bounds for one field in an index range scan. */
 export interface Bounds<Value> {
-  /** Only greater values. */
+  /** Matches values greater than this. */
   readonly gt?: Value | undefined;
-  /** Only this value and greater ones. */
+  /** Matches values greater than or equal to this. */
   readonly gte?: Value | undefined;
-  /** Only smaller values. */
+  /** Matches values less than this. */
   readonly lt?: Value | undefined;
-  /** Only this value and smaller ones. */
+  /** Matches values less than or equal to this. */
   readonly lte?: Value | undefined;
   /** Iterates backwards, starting at the end of the range. */
   readonly reverse?: boolean | undefined;
 }
 
-/** The name of a field that an index can sort by. With a minus sign, greater values come first. */
+/** The name of a field that an index can sort by. A leading minus sign sorts in descending order. */
 export type IndexField<Row> = unknown extends Row
   ? string
   : {
@@ -52,12 +52,15 @@ export type FieldValues<Row, Fields extends readonly string[]> = {
     : TableKey | boolean | Date;
 };
 
-/** The values of the first fields of an index, and the bounds for the field that follows them. */
+/** The arguments of a range scan: exact values for the first fields of an index, and bounds for the next field. */
 export type RangeOf<Values, Prefix extends unknown[] = []> = Values extends readonly [infer Next, ...infer Rest]
   ? [prefix?: Readonly<Prefix>, bounds?: Bounds<Next>] | RangeOf<Rest, [...Prefix, Next]>
   : [prefix: Readonly<Prefix>, bounds?: Bounds<never>];
 
-/** A table in a query. It behaves as a `Map`, so it iterates in the order in which the keys were added. */
+/**
+ * A read-only table, as a query handler sees it. It behaves as a `Map`, so it iterates in the order in which the keys
+ * were added.
+ */
 export interface ReadonlyTable<Row, Key extends TableKey = string, Indexes = None>
   extends Iterable<[Key, Frozen<Row>]> {
   /** Number of rows. */
@@ -84,7 +87,7 @@ export interface ReadonlyTable<Row, Key extends TableKey = string, Indexes = Non
   first<Name extends keyof Indexes>(index: Name, ...range: RangeOf<Indexes[Name]>): [Key, Frozen<Row>] | undefined;
 }
 
-/** A table in a command, a timer or a migration. */
+/** A writable table, as the handler of a command, a timer or a migration sees it. */
 export interface Table<Row, Key extends TableKey = string, Indexes = None> extends ReadonlyTable<Row, Key, Indexes> {
   /**
    * Stores a frozen copy of the row. If another row has the same values in a unique index, the call fails with
@@ -93,7 +96,7 @@ export interface Table<Row, Key extends TableKey = string, Indexes = None> exten
    * @throws AeronError INVALID_ARGUMENT unless the row is plain data.
    */
   set(key: Key, row: Frozen<Row>): void;
-  /** Removes a row. @returns whether there was one. */
+  /** Removes a row. @returns whether the row existed. */
   delete(key: Key): boolean;
 }
 
@@ -106,7 +109,7 @@ export interface IndexSpec {
 /** The indexes of each table, by name. */
 export type TableSpecs = ReadonlyMap<string, ReadonlyMap<string, IndexSpec>>;
 
-/** A table of any type. */
+/** The declaration of a table, without its row and key types. */
 export interface TableDeclaration {
   readonly indexes: readonly (readonly [name: string, spec: IndexSpec])[];
 }
@@ -116,8 +119,8 @@ export interface TableType<Row, Key extends TableKey, Indexes = None> extends Ta
   /** Only for type inference. */
   readonly types?: { readonly row: Row; readonly key: Key; readonly indexes: Indexes };
   /**
-   * Adds an ordered index: `.index('book', ['symbol', '-price'])`. Rows with equal values are in the order in which
-   * their keys were added. A row is left out if one of the fields is null or missing.
+   * Adds an ordered index: `.index('book', ['symbol', '-price'])`. Rows with equal values are in insertion order. A row
+   * is not indexed if one of the fields is null or missing.
    */
   index<Name extends string, const Fields extends readonly IndexField<Row>[]>(
     name: Name,
@@ -126,7 +129,7 @@ export interface TableType<Row, Key extends TableKey, Indexes = None> extends Ta
   ): TableType<Row, Key, Indexes & Record<Name, FieldValues<Row, Fields>>>;
 }
 
-/** Declares a table of the state: `state: { accounts: table<Account>() }`. */
+/** Declares a table in the service's state: `state: { accounts: table<Account>() }`. */
 export function table<Row, Key extends TableKey = string>(): TableType<Row, Key> {
   return tableWith([]);
 }
@@ -179,19 +182,19 @@ export interface Shape<
 /** The empty record type. */
 export type None = Record<never, never>;
 
-/** `Base` with the names of `Changes` added or replaced. */
+/** `Base` with the properties of `Changes` added or replaced. */
 export type Merged<Base, Changes> = [keyof Base & keyof Changes] extends [never]
   ? Base & Changes
   : Omit<Base, keyof Changes> & Changes;
 
-/** The tables of a state. */
+/** The writable tables of a service's state, by name. */
 export type Tables<State> = {
   readonly [Name in keyof State]: State[Name] extends TableType<infer Row, infer Key, infer Indexes>
     ? Table<Row, Key, Indexes>
     : never;
 };
 
-/** The tables of a state, for reading. */
+/** The read-only tables of a service's state, by name. */
 export type ReadonlyTables<State> = {
   readonly [Name in keyof State]: State[Name] extends TableType<infer Row, infer Key, infer Indexes>
     ? ReadonlyTable<Row, Key, Indexes>
@@ -221,7 +224,7 @@ export type Outgoing<Topics> = {
 /** The context of a permission function. */
 export interface CallerContext<S extends Shape> {
   readonly state: ReadonlyTables<S['state']>;
-  /** The principal from the authenticator, otherwise the name of the client's key. Empty if there is neither. */
+  /** The principal that the authenticator returned, or else the name of the client's security key, or else empty. */
   readonly caller: string;
 }
 
@@ -261,15 +264,15 @@ export interface Context<S extends Shape> {
 }
 
 /**
- * Limits on the resources that callers can make a service use. The limits are part of the service's replicated rules,
- * so changing one in the code needs a new version. The memory for idempotency keys and responses is shared: each caller
- * may use the limit, minus half of what all other callers use.
+ * Limits on the resources that callers can make a service use. The limits affect replicated results, so changing one in
+ * the code requires a new service version. Callers share the memory for idempotency keys and responses: each caller may
+ * use up to the limit minus half of the other callers' total usage.
  */
 export interface ServiceLimits extends MemoryLimits, DiskLimits {
   /**
-   * The maximum work of one handler call; default 4 million. Each row of a loop costs 1, and each lookup 4. Each
-   * change, event, message or timer costs 20. Every 16 copied bytes cost 1 more. Beyond the limit, the call fails with
-   * LIMIT_REACHED.
+   * The work budget of one handler call, in work units; default 4 million. Each row that a loop visits costs 1, and
+   * each lookup costs 4. Each change, event, message or timer costs 20. Every 16 copied bytes cost 1 more. Beyond the
+   * limit, the call fails with LIMIT_REACHED.
    */
   readonly maxWork: number;
   /**
@@ -284,7 +287,7 @@ export interface ServiceLimits extends MemoryLimits, DiskLimits {
    * hour.
    */
   readonly keyMaxTtlMs: number;
-  /** Events are deleted at this age; by default never. */
+  /** The age at which events are deleted. By default there is no age limit. */
   readonly eventMaxAgeMs: number;
   /**
    * What happens when events reach `eventMaxAgeMs` or `eventDiskBytes`. With `drop`, the default, the oldest events are
@@ -296,12 +299,12 @@ export interface ServiceLimits extends MemoryLimits, DiskLimits {
 
 /**
  * The memory limits, which an operator can change with `setLimit`. With a heap of less than 2 GiB, all defaults are
- * lower. The defaults for idempotency keys and responses are also at most 1/32 of the disk.
+ * lower. The defaults for idempotency keys and responses are also capped at 1/32 of the disk size.
  */
 export interface MemoryLimits {
   /**
-   * Bytes of heap for rows and timers; default a quarter of the first leader's heap. Beyond that, commands that would
-   * need more fail with LIMIT_REACHED.
+   * The heap bytes for rows and timers. Beyond this limit, commands that need more memory fail with LIMIT_REACHED. The
+   * default is a quarter of the heap of the cluster's first leader.
    */
   readonly tableMemoryBytes: number;
   /**
@@ -310,8 +313,8 @@ export interface MemoryLimits {
    */
   readonly keyMemoryBytes: number;
   /**
-   * Bytes for stored responses that clients may not have received yet; default 64 MiB. Beyond that, the registration of
-   * the caller's longest-idle client expires.
+   * Bytes for stored responses that clients may not have received yet; default 64 MiB. Beyond this limit, the service
+   * expires the registration of the caller's client that has been idle longest.
    */
   readonly responseMemoryBytes: number;
 }
@@ -321,17 +324,18 @@ export interface MemoryLimits {
  * each caller.
  */
 export interface DiskLimits {
-  /** Bytes of events that are retained, on the disk of each member; default 1 GiB. */
+  /** The maximum bytes of retained events on each member's disk; default 1 GiB. */
   readonly eventDiskBytes: number;
   /**
    * Bytes for the stored messages of one publisher. Beyond that, publishing fails with LIMIT_REACHED. The default is a
-   * third of the first leader's disk, not counting the storage reserve. There is no default limit in a cluster that has
-   * neither security keys nor principals.
+   * third of the disk size of the cluster's first leader, excluding the storage reserve. There is no default limit in a
+   * cluster that has neither security keys nor principals.
    */
   readonly topicDiskBytes: number;
   /**
-   * Bytes for the dead letters of one caller's consumers. Beyond that, a failed message stays with its consumer. The
-   * default is a quarter of the first leader's storage reserve.
+   * The disk bytes for the dead letters of one caller's consumers. Beyond this limit, a failed message stays with its
+   * consumer instead of becoming a dead letter. The default is a quarter of the storage reserve of the cluster's first
+   * leader.
    */
   readonly deadLetterDiskBytes: number;
 }
@@ -385,11 +389,11 @@ export interface UpgradeOptions<MigrationContext> {
 // The maximum number of schema issues that an error message lists.
 
 const MAX_REPORTED_ISSUES = 3;
-/** An issue can quote a string from the input, which may be long. */
+/** Each schema issue is truncated to this length, because it can quote a long string from the input. */
 const MAX_ISSUE_LENGTH = 300;
 /**
- * The limits for `isSmall`. They bound the number of issues, which can grow exponentially with the depth of a recursive
- * union, and linearly with the size of a record or a parsed string.
+ * The limits for `isSmall`. They bound the number of schema issues that a value can cause. That number can grow
+ * exponentially with the depth of a recursive union, and linearly with the size of a record or a parsed string.
  */
 const [SMALL_VALUE_COUNT, SMALL_DEPTH, SMALL_BYTES] = [64, 2, 2048];
 
@@ -423,7 +427,7 @@ export function isSchema(value: unknown): value is Schema {
   return typeof (value as Schema | undefined)?.['~standard']?.validate === 'function';
 }
 
-/** Whether a value is small enough to validate without stopping at the first issue. */
+/** Whether a value is so small that a schema may collect all its issues, instead of stopping at the first. */
 export function isSmall(value: unknown, maxDepth = SMALL_DEPTH): boolean {
   return valueCountOf(value, SMALL_VALUE_COUNT, maxDepth, SMALL_VALUE_COUNT / SMALL_BYTES) <= SMALL_VALUE_COUNT;
 }
@@ -454,15 +458,19 @@ function validateUntilFirstIssue(schema: VendorSchema, value: unknown): ReturnTy
 /**
  * Validates a value, and returns the schema's output.
  *
- * @param hasFewValues whether the schema may collect all issues. Pass it explicitly if reads of `value` are tracked,
- * because computing the default reads all of `value`.
- * @throws AeronError INVALID_ARGUMENT that names `what`, and has the issues as its `cause`.
+ * @param what describes the value in error messages.
+ * @param hasFewValues whether the schema may collect all issues. Pass it explicitly if `value` is a proxy that tracks
+ *   reads, because computing the default reads all of `value`.
+ * @throws AeronError INVALID_ARGUMENT, with the schema's issues as its `cause`.
  */
 export function validate(schema: Schema, value: unknown, what: string, hasFewValues = isSmall(value)): unknown {
   const result = hasFewValues ? schema['~standard'].validate(value) : validateUntilFirstIssue(schema, value);
   if ('then' in result) {
     result.catch(() => undefined); // avoids an unhandled rejection; the error below is more useful
-    throw new AeronError('INVALID_ARGUMENT', `the schema of the ${what} is asynchronous, so members could diverge`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      `the schema of the ${what} must be synchronous, because asynchronous validation could make members diverge`,
+    );
   }
   if (result.issues === undefined) {
     return result.value;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides in which form a value is stored after a schema has checked it. Each reader validates the stored value again,
- * with the schema of its own release. So validating the stored form must give the same result as the first check. See
- * docs/internals/typed-services.md#validation.
+ * with the schema of its own release. So validating the stored value must give the same result as validating the
+ * original value. See docs/internals/typed-services.md#validation.
  */
 import { AeronError } from '@aeron/base/internal';
 import { BYTES } from '../wire/bytes.ts';
@@ -18,7 +18,8 @@ const copier = new FrozenCopier('request');
  * Returns the value to store for a message. It is the schema's output, so stripped fields are gone and defaults are
  * filled in.
  *
- * @throws AeronError INVALID_ARGUMENT, also if a reader with the same schema would get another value.
+ * @throws AeronError INVALID_ARGUMENT if the value is invalid, or if a reader with the same schema would get a
+ *   different value.
  */
 export function storedValueOf(schema: Schema, value: unknown, maxLength: number): unknown {
   const output = validate(schema, value, 'value');
@@ -33,12 +34,12 @@ export function storedValueOf(schema: Schema, value: unknown, maxLength: number)
 }
 
 /**
- * Returns the input to store for a command or a timer. If possible, that is the schema's output, as for a message.
- * Otherwise it is the given input without the fields that the schema ignores, and the members then transform it and add
- * the defaults.
+ * Returns the input to store for a command or a timer. If possible, this is the schema's output, as in `storedValueOf`.
+ * Otherwise it is the original input without the fields that the schema ignores. The members then apply the schema's
+ * transforms and defaults.
  *
- * @param hasKey whether the call has an idempotency key. A retried call must then have the same input, so defaults are
- * not stored: a default such as the current time would differ.
+ * @param hasKey whether the call has an idempotency key. A retry must then have the same input, so defaults are not
+ *   stored: a default such as the current time would differ.
  * @throws AeronError INVALID_ARGUMENT.
  */
 export function storedInputOf(schema: Schema, input: unknown, what: string, hasKey = false): unknown {
@@ -50,13 +51,15 @@ export function storedInputOf(schema: Schema, input: unknown, what: string, hasK
     }
     return withoutIgnoredFields(schema, copier.copy(input, what, MAX_VALUE_LENGTH));
   } catch {
-    // An output that is not plain data may contain any part of the input, so the whole input is stored. If the input is
-    // not plain data either, this copy throws too.
+    // The output is not plain data, so there is no way to tell which input fields it uses. Store the entire input. If
+    // the input is not plain data either, this copy throws too.
     return copier.copy(input, what, MAX_VALUE_LENGTH);
   }
 }
 
-/** Whether the schema returns its own output unchanged. It gets a copy, because it may mutate its argument. */
+/**
+ * Whether validating the schema's output again leaves it unchanged. Validates a copy, as a schema may mutate its input.
+ */
 function isStable(schema: Schema, plain: unknown): boolean {
   try {
     return isSame(plain, validate(schema, copier.copy(plain, 'value', MAX_VALUE_LENGTH), 'value'));
@@ -99,9 +102,9 @@ export function isRecord(value: unknown): value is PlainRecord {
 }
 
 /**
- * Deletes the fields of the input that the schema never reads, because they can't have affected its output. The reads
- * are observed, since there is no other way to tell: Standard Schema does not list a schema's fields, and a field that
- * is missing from the output may have been renamed.
+ * Deletes the fields of the input that the schema never reads, because they can't have affected its output. A proxy
+ * tracks the reads, because there is no other way to find these fields: Standard Schema does not list a schema's
+ * fields, and a field that is missing from the output may have been renamed.
  *
  * @param input a copy of the input, from which the fields are deleted.
  */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The table of built-in calls, which every typed service supports. The rows decide how a call's fields and permissions
- * are checked, how it is validated, and what it does on a full disk. The client's types and `docs/reference/CALLS.md`
- * are derived from them too. See docs/internals/typed-services.md#permissions-and-quotas.
+ * The table of built-in calls, which every typed service supports. Each row defines how a call is validated, which
+ * permission it requires, and whether it is rejected on a full disk. The client's types and `docs/reference/CALLS.md`
+ * are also derived from the rows. See docs/internals/typed-services.md#permissions-and-quotas.
  */
 
 import { LOSS, type Verified } from './corruption.ts';
@@ -80,12 +80,14 @@ export const REQUIRED_PERMISSIONS = {
     "A caller with the `read` and `consume` permissions. Using another caller's consumer or dead letters also requires the `share` permission.",
   manage: 'A caller with the `manage` permission.',
   delete:
-    'A caller with the `manage` permission. For dead letters, also a caller that may use the consumer that they belong to.',
+    'A caller with the `manage` permission. For the dead letters of a consumer, also any caller that may use that consumer.',
 } as const;
 
 export type RequiredPermission = keyof typeof REQUIRED_PERMISSIONS;
 
-/** Pairs a permission with the topic or consumer fields that it needs, so that a row without them does not compile. */
+/**
+ * Pairs each permission with the topic or consumer fields that its check needs. A row that lacks them does not compile.
+ */
 type Subject =
   | { readonly permission: 'none' | 'member' | 'admin' }
   | { readonly permission: 'consume'; readonly fields: typeof CONSUMER_FIELDS }
@@ -94,8 +96,8 @@ type Subject =
 export type CallRow = Subject & {
   /**
    * How the call is sent. A command or query has a reserved name, and its input is a map of the fields. So it is
-   * deduplicated, scheduled and traced like a service's own commands and queries. A request is a separate message type
-   * of the envelope, with the fields in order.
+   * deduplicated, scheduled and traced like a service's own commands and queries. A request has its own message type in
+   * the envelope, and its fields are positional.
    */
   readonly kind: 'command' | 'query' | 'request';
   readonly doc: string;
@@ -103,13 +105,13 @@ export type CallRow = Subject & {
   readonly fields: Fields;
   readonly result: ResultCodec<unknown>;
   /**
-   * The resources whose use the call can increase, immediately or through a later timer. In addition, every command
-   * stores its response.
+   * The resources whose usage the call can increase, immediately or through a later timer. The memory for a command's
+   * stored response is not listed, because every command uses it.
    */
   readonly grows: readonly Resource[];
   /**
-   * The fixed cost of the call in `maxWork` units; a per-byte cost is added. This cost limits how many commands one log
-   * entry runs. Admission control also charges each call for its execution time.
+   * The fixed cost of the call in `maxWork` units; a per-byte cost is added. This cost limits how many commands can run
+   * in one log entry. Admission control separately accounts for each call's execution time.
    */
   readonly work: number;
 };
@@ -180,7 +182,7 @@ export const BUILT_IN_CALLS = {
   },
   announce: {
     kind: 'request',
-    doc: 'Announces that a member has the code for the next service version or for a higher feature level. Whichever of the two is not being announced may be 0.',
+    doc: 'Announces that a member has the code for the next service version or for a higher feature level. Either `version` or `featureLevel` may be 0 if only the other is announced.',
     fields: {
       memberId: COUNT,
       voterIds: listOf(MAX_VOTER_COUNT, COUNT),
@@ -234,7 +236,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.declare': {
     kind: 'command',
-    doc: 'Applies the topic settings that an application declares, if they are still unset or retain more data than the settings that other applications declared.',
+    doc: 'Applies the topic settings that an application declares. A setting is applied if it is still unset, or if the new value retains more data than the value that another application declared.',
     fields: { ...TOPIC_FIELDS, settings: SETTINGS },
     result: plain<TopicInfo>('a `TopicInfo`'),
     permission: 'manage',
@@ -313,7 +315,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.take': {
     kind: 'command',
-    doc: "Reports the outcomes of a worker's messages, renews its leases, and requests further messages for the lease that follows the lease `received`. With `isStopping`, the worker is removed once it has no messages in flight.",
+    doc: "Reports the outcomes of a worker's messages, renews its leases, and requests more messages. `received` is the number of the last lease that the worker received. With `isStopping`, the worker is removed once it has no messages in flight.",
     fields: {
       ...CONSUMER_FIELDS,
       instance: COUNT,
@@ -350,7 +352,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.reset': {
     kind: 'command',
-    doc: 'Resets the position of a consumer. Requires `isForced` if the application stores its own checkpoint.',
+    doc: 'Resets the position of a consumer. `isForced` must be true if the application stores its own checkpoint.',
     fields: { ...CONSUMER_FIELDS, from: KNOWN_START, isForced: FLAG },
     result: plain<ConsumerProgress>(
       'a `ConsumerInfo` without `lagMs`, `overdueMs`, `retryingCount` and `delayedCount`',
@@ -496,7 +498,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.follow': {
     kind: 'query',
-    doc: 'Tells a gateway whether the caller may share a read with other callers. With `hasSameVisibility`, all callers that get the same `audience` id from one leader are allowed to see the same messages.',
+    doc: 'Tells a gateway whether one read of the topic can serve both this caller and other callers. With `hasSameVisibility`, all callers that get the same `audience` id from one leader are allowed to see the same messages.',
     fields: { ...TOPIC_FIELDS, from: START },
     result: plain<{
       readonly start: TopicCursor;
@@ -512,7 +514,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.read': {
     kind: 'query',
-    doc: 'Reads messages. With `reader`, it waits for new messages, and continues from the last response to that reader. With `consumer`, it fails when `epoch` is outdated. Otherwise `epoch` is 0, or an audience id returned by `aeron.follow` (a waiting read fails with `FENCED` when that audience expires). A read with an audience can receive one empty batch, which closes the reader and means that the caller may see all messages up to `next`, and a gateway serves them from its cache.',
+    doc: 'Reads messages. With `reader`, it waits for new messages, and continues from the last response to that reader. With `consumer`, it fails when `epoch` is outdated. Without `consumer`, `epoch` is 0, or an audience id returned by `aeron.follow` (a waiting read fails with `FENCED` when that audience expires). A read with an audience id can receive one empty batch, which closes the reader. It means that the caller may see all messages up to `next`, so a gateway can serve them from its cache.',
     fields: {
       ...TOPIC_FIELDS,
       from: either(oneOf('last'), START),
@@ -538,7 +540,7 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.receive': {
     kind: 'query',
-    doc: 'Waits until a worker has a new lease (one other than `received`), or must send `aeron.take`. Unless `isLimitKnown` is true, it also returns when the consumer is at its limit.',
+    doc: 'Waits until a worker has a new lease (one other than `received`), or must send `aeron.take`. Unless `isLimitKnown` is true, it also returns when the consumer reaches its memory limit.',
     fields: { ...CONSUMER_FIELDS, instance: COUNT, received: COUNT, isLimitKnown: FLAG, reader: COUNT },
     result: plain<Received>(
       '`{ leased, isUnknown, isAtLimit }`. `leased` is nil or `{ lease, startMs, maxDeliveries, ids, offsets, timesMs, follows, records, redeliveries, hidden, unread }`',

@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reuses the memory of large messages. V8 counts each new ArrayBuffer towards its next full collection, even one that
- * dies young. Without reuse, those collections take more than half of the time of a client that publishes.
+ * Reuses the buffers of large messages. Each new ArrayBuffer brings V8's next full garbage collection closer, even if
+ * it is short-lived. Without reuse, a publishing client spends more than half of its time in those collections.
  */
 import type { Bytes } from '@aeron/base/internal';
 import { BYTES } from './bytes.ts';
 
 /** Smaller byte arrays already share ArrayBuffers through Node's buffer pool. */
 const MIN_POOLED_LENGTH = 4096;
-/** The maximum size of the free pool, for all clients of a thread together. */
+/** The maximum total size of the free buffers. All clients of a thread share the pool. */
 const MAX_FREE_LENGTH = 4 * 1024 ** 2;
 
 /** The free buffers, by capacity. */
 const freeBuffers = new Map<number, ArrayBufferLike[]>();
 let freeLength = 0;
 
-/** Rounds a length up to its size class, by less than 25 %, so that similar lengths can reuse a buffer. */
+/** Rounds a length up to its size class, so that similar lengths can reuse a buffer. This adds less than 25 %. */
 function capacityOf(length: number): number {
   const step = 1 << (29 - Math.clz32(length));
   return Math.ceil(length / step) * step;

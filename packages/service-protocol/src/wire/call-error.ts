@@ -17,13 +17,13 @@ export const CALL_ERRORS = /* @__PURE__ */ widenStrings({
   NOT_UNIQUE: 'The command wrote a row that violates a unique index.',
   KEY_REUSED: 'The idempotency key was already used for another command or input.',
   LIMIT_REACHED:
-    "The call exceeded its work budget (`maxWork`), or the service has no capacity left for the call's rows, idempotency key, messages or name.",
+    'The call exceeded its work budget (`maxWork`), or the service has no capacity left for the rows, idempotency key, messages or name that the call would add.',
   DISK_FULL:
     'Fewer than a majority of members have `aeron.cluster.storage.reserve.bytes` of free disk space. Reads and deletes still work.',
   NOT_STARTED:
     "Earlier commands in the same batch exhausted the batch's work budget, so this command did not run. The client resends the command automatically.",
   NOT_READY:
-    'The service version cannot be activated, because not all members have deployed it. Or a message loss cannot be accepted, because not all members were asked for a copy.',
+    'The service version cannot be activated, because not all members have deployed it. Or the loss of corrupt messages cannot be accepted, because not all members were asked for a copy.',
   CLIENT_EXPIRED: "The service discarded this client's stored responses to limit its memory use.",
   UNKNOWN_TOPIC: 'The topic does not exist, or was deleted.',
   UNKNOWN_CONSUMER: 'The consumer does not exist on this topic, or was dropped.',
@@ -32,14 +32,15 @@ export const CALL_ERRORS = /* @__PURE__ */ widenStrings({
   BEING_REPAIRED: 'The member is fetching corrupt messages from the other members. The client retries automatically.',
   INVALID_VALUE: "The value of a stored message failed this client's schema validation.",
   FENCED: 'Another instance took over the consumer, or the message that this worker was processing.',
-  OUT_OF_ORDER: "A later publish from this client was already applied, or a sink's message is not the next in order.",
+  OUT_OF_ORDER:
+    'A later publish from this client was already applied, or a sink sent a message that is not next for its consumer.',
   INCARNATION_CHANGED:
     "The cluster was restored or bootstrapped again while the call was pending, or the cluster no longer has the messages that precede the reader's checkpoint.",
   READ_ONLY: 'A standby is read-only: it rejects commands, named consumers and all other writes.',
   TOO_STALE: "The standby's state may be older than `maxAgeMs`.",
   NOT_STANDBY: 'The member is no longer a standby, because it was promoted.',
   UNAVAILABLE:
-    'The gateway is shutting down, is at a limit, or cannot reach a leader. Retry, possibly at another gateway.',
+    'The gateway is shutting down, has reached one of its limits, or cannot reach a leader. Retry, possibly at another gateway.',
   TIMEOUT: 'No response arrived within the timeout.',
   ABORTED: 'The call was aborted by its `AbortSignal`.',
   CLOSED: 'The client was closed.',
@@ -49,7 +50,10 @@ export const CALL_ERRORS = /* @__PURE__ */ widenStrings({
 /** A built-in error code, as opposed to one that a service declares. */
 export type CallErrorCode = keyof typeof CALL_ERRORS;
 
-/** Whether the service's own logic rejected a valid command. A sink then treats its message as processed. */
+/**
+ * Whether the service's own logic rejected a valid command. If so, a sink treats the message that caused the command as
+ * processed.
+ */
 export function isRejectionByService(code: string): boolean {
   return code === 'NOT_UNIQUE' || !Object.hasOwn(CALL_ERRORS, code);
 }
@@ -59,7 +63,10 @@ export class CallError<Code extends string = string, Data = unknown> extends Err
   override readonly name = 'CallError';
   /** One of {@link CALL_ERRORS}, or an error that the service has declared. */
   readonly code: Code;
-  /** `not-applied`: this call changed nothing, and never will. `unknown`: it may have been applied, or may still be. */
+  /**
+   * `not-applied`: this call changed nothing, and never will. `unknown`: it may have been applied, or may be applied
+   * later.
+   */
   readonly outcome: 'not-applied' | 'unknown';
   /** The data that the handler passed to `fail`. For an input that the client's schema rejects, the schema's issues. */
   readonly data: Data;
@@ -76,7 +83,9 @@ export class CallError<Code extends string = string, Data = unknown> extends Err
   }
 }
 
-/** Creates the response for a built-in error. Never depend on its message, which varies by library version. */
+/**
+ * Creates the response for a built-in error. Never depend on the message text, which can vary with library versions.
+ */
 export function failure(code: CallErrorCode, message: string): Failure {
   return { code, message: message.slice(0, MAX_ERROR_MESSAGE_LENGTH).replace(/[\p{Cs}\ufeff]/gu, '?') };
 }

@@ -12,7 +12,7 @@ export interface CorruptMessages {
   readonly nextOffset: number;
 }
 
-/** A corrupt byte range of a topic's segment file, and the offsets of its messages (none if the bytes are an index). */
+/** A corrupt byte range of a segment file, and the offsets of the messages in it. An index has no messages. */
 export interface Loss {
   /**
    * Identifies the segment by its first offset, and by the cursor fingerprint at that offset. The fingerprint
@@ -39,10 +39,10 @@ export interface CorruptionReport extends Loss {
   readonly problem: string;
 }
 
-/** The result of one step of a topic's verification. */
+/** The result of one `aeron.verify` call, which verifies part of a topic. */
 export interface Verified {
   readonly corruption: readonly CorruptionReport[];
-  /** The offset at which the next step starts. */
+  /** The offset at which the next `aeron.verify` call starts. */
   readonly nextOffset: number;
   /** The topic's current offset range. */
   readonly firstOffset: number;

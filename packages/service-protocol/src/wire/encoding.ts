@@ -42,8 +42,8 @@ extensionCodec.register({
 const encoder = new Encoder({ extensionCodec });
 const outcomeEncoder = new Encoder({ extensionCodec });
 /**
- * Disables the map key cache. For a key that is invalid UTF-8, the cached string depends on what this member decoded
- * earlier, so members could diverge.
+ * `keyDecoder: null` disables the cache of map keys. With the cache, the result for a key that is invalid UTF-8 depends
+ * on what this member decoded earlier, so members could diverge.
  */
 const decoder = new Decoder({ extensionCodec, keyDecoder: null });
 const snapshotDecoder = new Decoder({ extensionCodec });
@@ -54,8 +54,8 @@ export function encode(value: unknown): Uint8Array {
 }
 
 /**
- * Encodes a value that ends with an empty byte array, and substitutes the concatenated `trailingBytes` for that array.
- * This copies them only once. The result can be recycled.
+ * Encodes a value whose last item is an empty byte array, and replaces that array with the concatenated
+ * `trailingBytes`. This way they are copied only once. The result can be passed to `recycleBytes`.
  */
 export function encodeWithTrailingBytes(value: unknown, trailingBytes: readonly Uint8Array[]): Bytes {
   const head = encode(value);
@@ -82,8 +82,8 @@ function putBigEndian(bytes: Uint8Array, offset: number, count: number, value: n
 }
 
 /**
- * Like `encode`, but with a separate buffer, because user code may call a client, and thus `encode`, while an encoded
- * outcome is still in use.
+ * Like `encode`, but uses a separate buffer. While an encoded outcome is still in use, user code may make a client
+ * call, which overwrites the buffer of `encode`.
  */
 export function encodeOutcome(fields: readonly unknown[]): Uint8Array {
   return outcomeEncoder.encodeSharedRef(fields);
@@ -104,9 +104,9 @@ export function decodeAll(bytes: Uint8Array): Iterable<unknown> {
 }
 
 /**
- * Whether the bytes contain all the items that their headers announce. The library allocates an array before it reads
- * the items. Without this check, a small message could use up the memory of all members, and do so again at each
- * replay.
+ * Whether the bytes contain as many items as their MessagePack headers declare. The library allocates an array before
+ * it reads the items. Without this check, a small message could exhaust the memory of all members, and do so again at
+ * each log replay.
  */
 function isComplete(bytes: Uint8Array): boolean {
   return skipPackedValues(bytes, 0, bytes.length, 1) === bytes.length;
@@ -128,7 +128,7 @@ export class PackedWriter {
     }
   }
 
-  /** Reserves space for a list header, and returns the position of the first item. The list must not stay empty. */
+  /** Reserves space for a list header, and returns the position of the first item. Add at least one item afterwards. */
   beginList(): number {
     this.length += LIST_HEADER_LENGTH;
     return this.length;

@@ -17,15 +17,15 @@ import { isTraceparent } from './tracing.ts';
 export const PROTOCOL_VERSION = 1;
 /** The maximum length of an input, result or event, chosen to fit a development cluster's 512 KiB messages. */
 export const MAX_VALUE_LENGTH = 500_000;
-/** The maximum length of a list of commands or responses. It fits one message at the minimum term length. */
+/** The maximum byte length of a list of commands or responses. It fits in one message at the minimum term length. */
 export const MAX_LIST_LENGTH = 8000;
 /** The maximum length of a message that is decoded. The extra 4096 bytes are for a command's other fields. */
 export const MAX_MESSAGE_LENGTH = MAX_VALUE_LENGTH + 4096;
 /** An upper bound for the number of commands in a list of `MAX_LIST_LENGTH` bytes. */
 export const MAX_LIST_COUNT = 1000;
 /**
- * The `data` of a rejection issued before the command was logged. Such a rejection is not stored, so a duplicate of the
- * command may still run.
+ * The `data` of an error for a command that was rejected before it entered the log. Such a rejection is not stored, so
+ * a duplicate of the command may still run.
  */
 export const NOT_LOGGED = 'not-logged';
 
@@ -72,7 +72,7 @@ export interface Command extends HandlerCall {
   readonly secret: number;
   readonly oldestPendingId: number;
   readonly idempotencyKey: string | null;
-  /** Sent instead of the idempotency key, because a sink's offset check also deduplicates the command. */
+  /** A sink sends this instead of an idempotency key, because the offset check also deduplicates the command. */
   readonly step?: SinkStep | undefined;
 }
 
@@ -95,7 +95,7 @@ export interface SetLimit {
   readonly type: typeof SET_LIMIT;
   readonly id: number;
   readonly name: string;
-  /** Null removes the value that an operator has set. */
+  /** The new limit. Null removes an operator's override. */
   readonly limitBytes: number | null;
 }
 
@@ -121,8 +121,8 @@ export interface Announce {
 export type Request = Hello | Command | Query | Status | Announce | Activate | SetLimit;
 
 /**
- * The message that sets a new cluster's service version to the leader's. The service sends it, so clients cannot forge
- * it.
+ * The message that initializes a new cluster with the leader's service version. The service itself sends it, so clients
+ * cannot forge it.
  */
 export interface FirstVersion {
   readonly version: number;
@@ -149,7 +149,7 @@ export interface CallResponse {
   readonly outcome: Outcome;
 }
 
-/** The result in each response of a standby. */
+/** The result in each response of a standby: the outcome, and the age of the standby's state. */
 export interface StandbyOutcome {
   readonly ageMs: number;
   readonly outcome: Outcome;
@@ -195,9 +195,7 @@ const KEY_OR_STEP = field(
 );
 const INPUT = field('any value, or none', () => true);
 
-/**
- * The fields of each request type. Extra fields are rejected, because they could carry arbitrary bytes into the log.
- */
+/** The fields of each request type. Unknown fields are rejected, as they could put arbitrary bytes in the log. */
 const FIELDS = new Map<unknown, readonly Field[]>([
   [COMMAND, [COUNT, COUNT, COUNT, COUNT, KEY_OR_STEP, CALL_NAME, INPUT]],
   [QUERY, [COUNT, CALL_NAME, INPUT]],
@@ -255,7 +253,7 @@ export function decodeRequest(message: unknown): Request | undefined {
   }
   switch (message[0]) {
     case COMMAND: {
-      // Object destructuring avoids the iterator of an array pattern. This runs for every command on every member.
+      // Array destructuring would allocate an iterator, and this runs for every command on every member.
       const { 1: id, 2: clientId, 3: secret, 4: oldestPendingId, 5: keyOrStep, 6: callName, 7: input } = message;
       const idempotencyKey = typeof keyOrStep === 'string' ? keyOrStep : null;
       const step = typeof keyOrStep === 'string' || keyOrStep === null ? undefined : keyOrStep;
@@ -338,7 +336,7 @@ export function announcementFields(announcement: Announcement): AnnouncementFiel
   return [ANNOUNCE, memberId, voterIds, fromVersion, version, schemaHash, needsActivation, featureLevel];
 }
 
-/** Decodes a response. Returns undefined for any other message. */
+/** Decodes a `FirstVersion` message. Returns undefined for any other message. */
 export function decodeFirstVersion(message: unknown): FirstVersion | undefined {
   const [version, schemaHash, secret, heapBytes, diskBytes, reserveBytes, featureLevel = 0] = Array.isArray(message)
     ? message

@@ -97,7 +97,7 @@ export function listOf<Value>(maxCount: number, item: Field<Value>): Field<reado
   });
 }
 
-/** A map that has all of these fields, and no other. */
+/** Creates the field type of a map that must have all of these fields, and no others. */
 export function mapOf<Named extends Fields>(fields: Named): Field<ValuesOf<Named>> {
   return field(
     `{ ${Object.keys(fields).join(', ')} }`,
@@ -106,7 +106,7 @@ export function mapOf<Named extends Fields>(fields: Named): Field<ValuesOf<Named
   );
 }
 
-/** A map that has any of these fields, and no other. */
+/** Creates the field type of a map that may have any of these fields, and no others. */
 export function partialMapOf<Named extends Fields>(fields: Named): Field<Partial<ValuesOf<Named>>> {
   const known = new Map(Object.entries(fields));
   return field(

@@ -14,8 +14,8 @@ const LOSSY_STRING = /^\ufeff|\p{Cs}/u;
 const BEYOND_ASCII = /[\x80-\uffff]/;
 const BEYOND_LATIN_1 = /[\u0100-\uffff]/;
 /**
- * Up to this length, hashing in a loop is faster than a native call. Such a call would also make V8 move a short byte
- * array out of the heap.
+ * Up to this length, hashing in a loop is faster than the native CRC-32. The native call would also make V8 move a
+ * short byte array out of the heap.
  */
 const MAX_LOOP_LENGTH = 64;
 const FIRST_SURROGATE = 0xd800;
@@ -33,7 +33,7 @@ const HEAP_OVERHEAD = {
   array: 48,
   item: 8,
   record: 56,
-  /** An average: a property costs one slot if other rows share its name, but a hidden class if the name is unique. */
+  /** An average. A property costs one slot if other rows use the same name, but a new V8 hidden class if not. */
   property: 40,
   bytes: 256,
   date: 112,
@@ -44,7 +44,9 @@ const MIN_SLICE_LENGTH = 13;
 const MAX_INDEX_GAP = 1024;
 const [DIGIT_0, DIGIT_9] = [0x30, 0x39];
 
-/** Whether the value is a Date. Avoids `instanceof`, because each realm of a test runner has its own Date class. */
+/**
+ * Whether the value is a Date. Avoids `instanceof`, because each VM context of a test runner has its own Date class.
+ */
 export function isDate(value: unknown): value is Date {
   return Object.prototype.toString.call(value) === '[object Date]';
 }
@@ -80,12 +82,12 @@ function detachString(text: string): string {
  */
 type CopyPurpose = 'state' | 'handler' | 'result' | 'request';
 
-/** Updates a CRC-32. It is injected because browsers have none, and only members compute hashes. */
+/** Updates a CRC-32. It is injected because browsers have no CRC-32 function, and only members compute hashes. */
 type ContinueCrc32 = (checksum: number, data: Uint8Array | string) => number;
 
 /** Copies values for one purpose. The public fields describe the value that was copied last. */
 export class FrozenCopier {
-  /** Upper bound of the encoded length. */
+  /** An upper bound for the value's encoded length, in bytes. */
   length = 0;
   /** The estimated heap size of the copy. The estimate is identical on all members. */
   heapBytes = 0;
@@ -169,7 +171,7 @@ export class FrozenCopier {
       for (let i = 0; i < value.length; i++) {
         copy.push(this.#value(value[i], depth));
       }
-      // `slice` drops the capacity for 16 more items that `push` has reserved, so a stored array wastes no memory.
+      // `push` reserves capacity for 16 more items. `slice` drops it, so that a stored array wastes no memory.
       return this.#freezeIfNeeded(this.#isStored ? copy.slice() : copy, depth);
     }
     if (value instanceof Uint8Array) {
@@ -182,7 +184,7 @@ export class FrozenCopier {
       }
       return this.#isTransient ? value : new Uint8Array(value);
     }
-    // Comparing with Object.prototype is not enough, because each realm of a test runner has its own.
+    // Comparing with Object.prototype is not enough: each VM context of a test runner has its own Object.prototype.
     const prototype = Object.getPrototypeOf(value);
     if (prototype !== Object.prototype && prototype !== null && Object.getPrototypeOf(prototype) !== null) {
       if (!isDate(value)) {
@@ -193,7 +195,7 @@ export class FrozenCopier {
     return this.#record(value as Record<string, unknown>, depth);
   }
 
-  /** Always creates a new Date, because the encoder recognises only the dates of its own realm. */
+  /** Always creates a new Date, because the encoder recognises only the dates of its own VM context. */
   #date(timeMs: number): Date {
     if (Number.isNaN(timeMs)) {
       throw this.#rejection('a Date is invalid');

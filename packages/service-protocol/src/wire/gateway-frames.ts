@@ -25,23 +25,18 @@ export const DROPPED_UPGRADE =
 export const MESSAGE_FRAME = 1;
 export const QUERY_FRAME = 2;
 export const RESPONSE_FRAME = 3;
-/** A frame with a leading part of the next response. Only clients that sent `split` receive such frames. */
+/** Carries a non-final part of a large response. Only clients that sent `split` receive such frames. */
 export const PART_FRAME = 4;
 
 const STRING = stringUpTo(4096);
 
-/**
- * The control frames, which carry no message of the envelope. A receiver ignores kinds and fields that it does not
- * know.
- */
+/** The control frames, which carry no request or response. A receiver ignores unknown kinds and fields. */
 const CONTROL_FRAMES = {
   /** The client's first frame. It is sent again to renew the token, which must identify the same caller. */
   open: { kind: 16, fields: { token: orNull(stringUpTo(MAX_TOKEN_LENGTH)) } },
   /** The gateway accepted the token. `expiresInMs` is its remaining lifetime, or null if no token is required. */
   accepted: { kind: 17, fields: { caller: STRING, expiresInMs: orNull(COUNT) } },
-  /**
-   * The gateway reached a leader and started a round. The client replies with `begin`, and resends pending requests.
-   */
+  /** The gateway has reached a leader. The client replies with `begin`, and resends its pending requests. */
   ready: {
     kind: 18,
     fields: { round: COUNT, isNewSession: FLAG, incarnationId: orNull(STRING), maxRequestBytes: COUNT },
@@ -67,7 +62,7 @@ const CONTROL_FRAMES = {
 
 type Rows = typeof CONTROL_FRAMES;
 
-/** The token rejection reasons that may be transient, because of an issuer outage or a key rotation. */
+/** The reasons for rejecting a token that may be temporary, such as during an issuer outage or a key rotation. */
 export type TransientReason = 'expired' | 'unknown-key';
 
 export type ControlFrame = {

@@ -6,7 +6,7 @@
 
 export const MAX_INSPECTED_MESSAGES = 20;
 export const MAX_INSPECTED_INSTANCES = 100;
-/** The maximum length of the message that explains why an instance of an exclusive consumer stopped. */
+/** The maximum length of the error text that explains why an instance of an exclusive consumer stopped. */
 export const MAX_ERROR_SUFFIX_LENGTH = 300;
 
 /** One instance of a named consumer: a `consume` loop or a worker. */
@@ -18,7 +18,7 @@ export interface InstanceInfo {
   readonly pid: number;
   /** The number of a worker's in-flight messages. Null for the instance of an exclusive consumer. */
   readonly inFlightCount: number | null;
-  /** False if the worker's session closed. It keeps its messages until their deadline, because it may reconnect. */
+  /** False if the worker's session closed. The worker may reconnect, so it keeps its messages until their deadline. */
   readonly isConnected: boolean;
 }
 
@@ -34,8 +34,9 @@ export interface WaitingMessage {
   readonly timeMs: number | null;
   readonly key: string | null;
   /**
+   * The message's state:
    * - `ready`: it waits for an instance with free capacity.
-   * - `held`: an instance has it.
+   * - `held`: it is in flight at an instance.
    * - `retry`: it failed, and waits for its next attempt.
    * - `delayed`: it waits for the time that its publisher chose.
    * - `behind`: it waits for an earlier message.
@@ -58,6 +59,8 @@ export interface Inspection {
   readonly nowMs: number;
   /** Up to 100 instances, starting with those that hold the listed messages. */
   readonly instances: readonly InstanceInfo[];
-  /** Up to 20 of the oldest unacknowledged messages. `delayed` and `behind` messages have the lowest priority. */
+  /**
+   * Up to 20 of the oldest unacknowledged messages. If there are more, `delayed` and `behind` ones are omitted first.
+   */
   readonly messages: readonly WaitingMessage[];
 }

@@ -25,7 +25,7 @@ export const NO_KEY = 0;
 export const NO_HEADERS: MessageHeaders = Object.freeze({});
 
 const PACKED_FLAG = 2 ** 31;
-/** These flags are bits in the highest byte of a record's first field. */
+/** The flags for a delay and for a scheduled time. They are bits in the highest byte of a record's first field. */
 const HAS_DELAY = 0x40;
 const HAS_TIME = 0x20;
 const HAS_WAIT = HAS_DELAY | HAS_TIME;
@@ -92,7 +92,7 @@ function writeRecord(target: Bytes, start: number, parts: RecordFields): number 
   return position + value.length;
 }
 
-/** Encodes a record into a buffer that `recycleBytes` accepts. */
+/** Encodes a record into a pooled buffer, which may later be passed to `recycleBytes`. */
 export function encodeRecord(parts: RecordFields): Bytes {
   const record = allocateBytes(recordLengthOf(parts));
   writeRecord(record, 0, parts);
@@ -246,7 +246,7 @@ export function rawIdOf(records: Uint8Array, start: number): Uint8Array | undefi
     : new Uint8Array(records.buffer, records.byteOffset + idStartOf(records, start), length);
 }
 
-/** Returns a positive hash of the record's key, or NO_KEY. A collision only serialises the two keys' messages. */
+/** Returns a positive hash of the record's key, or NO_KEY. Keys that collide are merely processed in sequence. */
 export function keyHashOf(records: Uint8Array, start: number): number {
   const end = idStartOf(records, start);
   return end === start + PREFIX_LENGTH ? NO_KEY : hashOfKey(records, start + PREFIX_LENGTH, end);

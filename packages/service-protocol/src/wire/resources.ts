@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The resources of a typed service whose use callers can increase. Each resource has the gauges `aeron_service_used`
+ * The limited resources that callers of a typed service can use up. Each resource has the gauges `aeron_service_used`
  * and `aeron_service_limit`, a warning, and a row in `docs/reference/LIMITS.md`. All of those are generated from this
  * table.
  */
@@ -11,9 +11,9 @@ export interface ResourceRow {
   readonly owner: string;
   /** A number for a fixed limit. For a limit that can be set, a string that describes its default. */
   readonly limit: number | string;
-  /** The behaviour at the limit, phrased to follow "At the limit,". */
+  /** What happens at the limit. The text must complete the sentence "At the limit, …". */
   readonly atLimit: string;
-  /** Whether a full disk rejects calls that use this resource. False if it is in memory or fits the storage reserve. */
+  /** Whether calls that use this resource are rejected on a full disk. False if it is in memory or fits the reserve. */
   readonly needsFreeDisk: boolean;
 }
 
@@ -120,7 +120,7 @@ export const RESOURCES = {
     owner: "the consumer's owner",
     limit: 100,
     atLimit:
-      'the metrics omit some consumers of the callers that have the most such consumers. aeron-topics lag shows them all',
+      'some of these consumers get no metrics, starting with those of the caller that owns the most. Run aeron-topics lag to see them all',
     needsFreeDisk: false,
   },
   reserveLogBytes: {

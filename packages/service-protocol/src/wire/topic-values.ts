@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The values that the built-in calls about topics take and return, and the names of topics. */
+/** The input and result types of the built-in topic calls, and the rules for topic names. */
 
 import { fail } from '@aeron/base/internal';
 import { matching } from './fields.ts';
@@ -107,7 +107,7 @@ export function settingEntriesOf({ access = {}, ...others }: Partial<TopicSettin
 /** The current state of a topic. */
 export interface TopicInfo extends TopicSettings {
   readonly name: string;
-  /** The caller that created or inherited the topic. */
+  /** The caller that created the topic, or to which it was transferred. */
   readonly owner: string;
   /** The offset of the oldest message that is retained. */
   readonly firstOffset: number;
@@ -117,7 +117,7 @@ export interface TopicInfo extends TopicSettings {
   readonly bytes: number;
   /** The number of corrupt messages between `firstOffset` and `nextOffset` whose loss an operator accepted. */
   readonly lostCount: number;
-  /** For a dead-letter topic, the offset up to which messages were redriven to their consumer. */
+  /** For a dead-letter topic, the offset up to which messages were redriven (sent back to their consumer). */
   readonly redriveOffset?: number;
 }
 
@@ -126,7 +126,7 @@ export interface OpenedTopic {
   readonly info: TopicInfo;
   /**
    * - `trusted`: the caller or a member owns the topic.
-   * - `contested`: the caller has permission to create this name, but another client created it first. The caller has
+   * - `contested`: the caller may create a topic with this name, but another client created it first. The caller has
    *   access only through that client's ACLs.
    * - `foreign`: any other topic of another client.
    */
@@ -155,9 +155,9 @@ export interface ConsumerInfo {
   readonly retryingCount: number;
   /** The number of messages waiting for their scheduled time, counting only those that the consumer has loaded. */
   readonly delayedCount: number;
-  /** The number of connected workers. For an exclusive consumer, 1 while a loop holds it, and otherwise 0. */
+  /** The number of connected workers. For an exclusive consumer, 1 while it has an active instance, and otherwise 0. */
   readonly instanceCount: number;
-  /** Whether an instance holds an exclusive consumer, or whether a shared consumer has a message in flight. */
+  /** Whether an exclusive consumer has an active instance, or a shared consumer has a message in flight. */
   readonly isActive: boolean;
   /** Whether retention has deleted messages that the consumer has not handled. The consumer must then be reset. */
   readonly hasLostMessages: boolean;
@@ -173,9 +173,8 @@ export interface ConsumerInfo {
 export type ConsumerProgress = Omit<ConsumerInfo, 'lagMs' | 'overdueMs' | 'retryingCount' | 'delayedCount'>;
 
 /**
- * A position between two messages. The fingerprint identifies all messages before the position. A restored cluster uses
- * the same offsets for other messages, so its fingerprints differ. A cursor without a fingerprint is accepted without
- * that check.
+ * A position between two messages. The fingerprint is a hash of all messages before the position. It detects a restored
+ * cluster, which may reuse the same offsets for other messages. If a cursor has no fingerprint, that check is skipped.
  */
 export interface TopicCursor {
   readonly offset: number;
@@ -187,7 +186,7 @@ export type Start = 'start' | 'now' | TopicCursor | { readonly timeMs: number };
 /** A start position as the user specifies it. Only `aeron.locate` accepts an age, measured in cluster time. */
 export type StartOrAge = Start | { readonly ageMs: number };
 
-/** A start position that members can resolve without disk I/O. `aeron.locate` converts the others to this form. */
+/** A start position that members can resolve without disk I/O. `aeron.locate` converts other positions to this form. */
 export type KnownStart = 'start' | 'now' | { readonly offset: number };
 
 /** Records with consecutive offsets that were published together. */
@@ -218,7 +217,10 @@ export interface Acquired {
    * messages without committing them.
    */
   readonly lost: InstanceOrigin | null;
-  /** The offset ranges that an operator skipped recently. An application's stored checkpoint may precede them. */
+  /**
+   * The offset ranges that an operator skipped recently. An application that resumes from an earlier checkpoint of its
+   * own must skip them too.
+   */
   readonly skipped: readonly (readonly [firstOffset: number, nextOffset: number])[];
 }
 
@@ -278,7 +280,7 @@ export function parseCheckpoint(text: unknown): TopicCursor | undefined {
 
 /** The last moment at which a deleted topic existed. `restore --to` takes either value. */
 export interface Deletion {
-  /** The last full millisecond before the deletion, in the cluster's time. */
+  /** The last full millisecond before the deletion, in cluster time. */
   readonly existedAtMs: number;
   /** Restoring to this log position includes every entry before the deletion. */
   readonly logPosition: number;

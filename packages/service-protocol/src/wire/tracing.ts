@@ -52,7 +52,7 @@ export const currentTracer = (): Tracer | undefined => providers()?.trace?.getTr
 /** Whether the application has set up a context manager. Without one, a span can't have a parent. */
 export const hasContext = (): boolean => providers()?.context !== undefined;
 
-/** Returns the parent context for the span of a call. Call it only if `hasContext` returns true. */
+/** Returns the parent context for the span of a call. Use it only if `hasContext` returns true. */
 export function parentOf(traceparent: string | undefined, isRecorded: boolean): unknown {
   const { context, propagation } = providers() as Required<Providers>;
   const parent = propagation?.extract(context.active(), { traceparent }, CARRIER_ACCESSORS) ?? context.active();

@@ -10,7 +10,7 @@ import { indexCapacityAfter } from './frozen-copier.ts';
 
 /** The maximum nesting depth to decode: more than any stored value has, and far less than the stack allows. */
 export const MAX_DECODED_DEPTH = 80;
-/** The limit on values and property names decoded in one call. A stored value has fewer than half as many. */
+/** The maximum values and property names decoded at once. A stored value has fewer than half this many. */
 const MAX_DECODED_COUNT = 131_072;
 /**
  * How many array slots count as one value. V8 reserves slots for integer property names: `{ "1000": 0 }` takes 12 KB.
@@ -23,7 +23,8 @@ const [LETTER_A, LETTER_Z] = [0x41, 0x7a];
  * Counts a value, and all values in its arrays and objects.
  *
  * @param countPerByte the weight of each byte in a byte array, and of each character in a string or property name.
- * @returns a number above `maxCount` if there are more, or if arrays and objects are nested deeper than `maxDepth`.
+ * @returns a number above `maxCount` if there are more values than that, or if arrays and objects are nested deeper
+ *   than `maxDepth`.
  */
 export function valueCountOf(value: unknown, maxCount: number, maxDepth: number, countPerByte = 0): number {
   if (typeof value !== 'object' || value === null) {
@@ -46,15 +47,15 @@ export function valueCountOf(value: unknown, maxCount: number, maxDepth: number,
 }
 
 /**
- * Estimates the array slots of an object with these property names. A copy of the object adds its integer names in
- * ascending order. So the copy can take many slots, even if the original, built in wire order, takes none.
+ * Estimates how many array slots V8 reserves for a copy of an object with these property names. A copy adds the integer
+ * names in ascending order, so it can need many slots even if the decoded original needs none.
  */
 export function slotCountOf(names: readonly (string | number)[]): number {
   const indexes = names.map(Number).filter((index) => index >= 0);
   return indexes.sort((a, b) => a - b).reduce((capacity, index) => indexCapacityAfter(capacity, String(index)), 0);
 }
 
-/** Whether MessagePack has too many values, or is nested too deeply, to be decoded. The bytes may be malformed. */
+/** Whether MessagePack data has too many values, or is nested too deeply, to be decoded. It may be malformed. */
 export function hasTooManyValues(bytes: Uint8Array, maxCount = MAX_DECODED_COUNT): boolean {
   let position = 0;
   let count = 1;

@@ -4,7 +4,7 @@
  * that the consumer has assigned to the message. See docs/internals/typed-services.md#workers.
  */
 
-/** The maximum number of messages in a lease, in each list of a work report, and in a worker's prefetch. */
+/** The maximum number of messages in a lease, in each list of a `WorkReport`, and that a worker may prefetch. */
 export const MAX_TAKE_COUNT = 2048;
 export const MAX_CONCURRENCY = 10_000;
 /** The maximum length of an error's message, including its causes. */
@@ -38,7 +38,7 @@ export const FAILURE_REASONS = ['failed', 'deadline', 'lost', 'rejected'] as con
  * - `lost`: its worker crashed, or was blocked or partitioned for longer than the deadline.
  * - `rejected`: the cluster rejected what the handler published.
  * - `order`: an earlier message with its key had to be redelivered.
- * - `dead-letter-deferred`: there was no space for its dead letter.
+ * - `dead-letter-deferred`: it should have become a dead letter, but could not be stored as one.
  * - `redriven`: it is a redriven dead letter.
  * - `reset`: the consumer was reset to an earlier position.
  */
@@ -85,11 +85,11 @@ export interface FailedMessage extends LeasedMessage {
 
 export interface ExtendedMessage extends LeasedMessage {
   readonly durationMs: number;
-  /** True if this is the only possible poison message that the worker runs, so that a crash can be attributed to it. */
+  /** True if the worker runs no other possible poison message, so that a crash can be attributed to this one. */
   readonly isIsolated: boolean;
 }
 
-/** A worker's report on its messages. The messages of one key must be reported as done in order. */
+/** The results that a worker reports. Messages with the same key must be reported as done in order. */
 export interface WorkReport {
   readonly done: readonly LeasedMessages[];
   readonly failed: readonly FailedMessage[];
@@ -109,7 +109,7 @@ export interface Credit {
   readonly maxBytes: number;
   /** The lease duration: how long the worker keeps its messages without contacting the cluster again. */
   readonly leaseMs: number;
-  /** The worker's current time. Lease start times use this clock, so it need not be synchronised with the cluster's. */
+  /** The worker's current time. Lease start times use the worker's clock, so it need not match the cluster's clock. */
   readonly clockMs: number;
 }
 
@@ -121,7 +121,7 @@ export interface TakeResult {
 }
 
 export interface Redelivery {
-  /** The index of the message in the lists of its lease. */
+  /** The index of the message in the arrays of `Leased`. */
   readonly index: number;
   readonly reason: RedeliveryReason;
   readonly deliveryCount: number;

@@ -39,7 +39,7 @@ import type { ConsumableTopic, ReadableTopic, StandbyTopicCalls, TopicCalls } fr
 
 const INCARNATION_ID = Symbol('incarnationId');
 
-/** The functions for commands or queries. Each rejects with a `CallError`. */
+/** The client methods for a service's commands or queries. On failure, each rejects with a `CallError`. */
 export type CallFunctions<Handlers, Options> = {
   readonly [Name in keyof Handlers]: Handlers[Name] extends [infer Input, infer Result]
     ? undefined extends InputOf<Input>
@@ -70,8 +70,8 @@ export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable
    */
   activate(version: number, options?: CallOptions): Promise<void>;
   /**
-   * Changes a limit on all members, without a new version. The value stays in force until it is set again, even if
-   * later versions declare another. The call needs the permission `admin`.
+   * Changes a limit on all members, without a new service version. The value applies until it is set again, even if a
+   * later version declares a different one. The call needs the permission `admin`.
    *
    * @param limitBytes a number, or a string such as `'2g'`. Null restores the declared value or the default.
    * @throws CallError FORBIDDEN, INVALID_INPUT, or a code that any call can have, such as TIMEOUT or CLOSED.
@@ -88,9 +88,9 @@ export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable
    */
   status(options?: CallOptions): Promise<ServiceStatus>;
   /**
-   * Closes the session, and stops the media driver if the client started it. First the running worker handlers and the
-   * bodies of `consume` loops may finish. Then the client waits up to 5 s for the cluster to acknowledge their results
-   * and the published messages. All other pending calls fail with CLOSED.
+   * Closes the session, and stops the media driver if the client started it. The client first lets running worker
+   * handlers and the bodies of `consume` loops finish. It then waits up to 5 s for the cluster to acknowledge their
+   * results and the published messages. All other pending calls fail with CLOSED.
    *
    * @throws CallError INVALID_INPUT if `grace` is invalid.
    */
@@ -111,9 +111,7 @@ export type ServiceCalls<S extends Shape> = ClientBase<S> &
 /** The calls of a client that reads from a standby: the service's queries, plus the properties listed here. */
 export type StandbyCalls<S extends Shape> = Pick<ClientBase<S>, 'close' | typeof Symbol.asyncDispose> &
   StandbyTopicCalls & {
-    /**
-     * The events of the service, with the same checkpoints as at the leader. `now` means the standby's newest event.
-     */
+    /** The events of the service. Checkpoints are the same as on the leader. `now` means the standby's newest event. */
     readonly events: ReadableTopic<ServiceEvent<S['events']>>;
     /**
      * Returns the service status as of the standby's applied log position.
@@ -130,7 +128,7 @@ export type StandbyCalls<S extends Shape> = Pick<ClientBase<S>, 'close' | typeof
     StandbyOptions
   >;
 
-/** An event of a service: `EventOf<typeof ledger>`. */
+/** The type of a service's events, for example `EventOf<typeof ledger>`. */
 export type EventOf<Service extends Definition> = Stored<ServiceEvent<NonNullable<Service['shape']>['events']>>;
 
 /**
@@ -233,7 +231,7 @@ export interface StandbyResult<Value> {
   readonly ageMs: number;
 }
 
-/** Creates the properties that a standby client overrides. */
+/** Creates the methods that a standby client has in place of the normal ones. */
 function standbyProperties(rules: Rules, calls: Calls, host: ClientHost): object {
   const withAge = async (what: string, sendQuery: () => Promise<unknown>, options: StandbyOptions = {}) => {
     rejectUnknown(what, options, ['maxAgeMs', ...CALL_NAMES]);
@@ -243,7 +241,7 @@ function standbyProperties(rules: Rules, calls: Calls, host: ClientHost): object
     }
     const startMs = calls.nowMs();
     const response = decodeStandbyOutcome(await sendQuery());
-    // The standby measured its age at some point during this call, so add the call's whole duration.
+    // The standby measured the age of its state at some point during this call, so add the call's full duration.
     const ageMs = Math.ceil(response.ageMs + calls.nowMs() - startMs);
     if (ageMs > maxAgeMs) {
       const text = `${what}: the standby's state may be too stale: ageMs=${ageMs} maxAgeMs=${maxAgeMs}`;

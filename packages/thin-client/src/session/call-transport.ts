@@ -15,11 +15,11 @@ export interface CallTransport {
   readonly isStandby: boolean;
   /** The default number of bytes of topic messages per request or response. */
   readonly batchLength: number;
-  /** The maximum length of a request that goes into the log, in bytes. Undefined until the cluster has reported it. */
+  /** The maximum length in bytes of a request that is written to the log. Undefined until the cluster reports it. */
   maxRequestBytes(): number | undefined;
   /** The id of the cluster's incarnation. It changes when the cluster is restored or bootstrapped again. */
   incarnationId(): string | undefined;
-  /** The client calls this once, before its first request. */
+  /** Sets how messages are packed and unpacked. The client calls this once, before its first request. */
   useEnvelope(envelope: Envelope): void;
   /**
    * Sends requests in call order, and resends idempotent requests after a failover.
@@ -29,7 +29,7 @@ export interface CallTransport {
    * CLUSTER_NOT_STANDBY, AUTHENTICATION_REJECTED, or INVALID_ARGUMENT if the message is too long.
    */
   request<CallResponse>(message: Uint8Array, id: number, limits: RequestLimits): Promise<CallResponse>;
-  /** Whether the request with this id is a pending item, that is, a batchable request such as a command. */
+  /** Whether a batchable request, such as a command, is pending with this id. */
   hasItem(id: number): boolean;
   /** Calls the listener whenever the session closes. The transport opens the next session automatically. */
   onSessionLost(listener: () => void): void;
@@ -38,7 +38,7 @@ export interface CallTransport {
 
 /** Provides time, randomness and the event loop, so that a simulation can replace them. */
 export interface ClientHost {
-  /** The monotonic time. */
+  /** Returns the monotonic time in milliseconds. */
   readonly nowMs: () => number;
   epochMs(): number;
   /** Must be cryptographically secure, because it is used for secrets. */

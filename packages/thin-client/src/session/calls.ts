@@ -55,11 +55,12 @@ import type { CallTransport } from './call-transport.ts';
 
 /** The default timeout of a call. It is long enough for an election and for opening a new session. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
-/** A command fails after this many expired registrations. The service is then low on memory, so retrying is futile. */
+/** A command fails once the client's registration has expired this often. The service is then low on memory. */
 export const MAX_REGISTRATIONS = 3;
 /**
- * Each command counts as at least this long, which limits a list to 125 commands. The limit is needed because the
- * leader validates a whole list within the work limit of one handler (docs/internals/typed-services.md#validation).
+ * Each command counts as at least this many bytes, which limits a batch to 125 commands. The limit is needed because
+ * the leader validates a whole batch within the work limit of one handler
+ * (docs/internals/typed-services.md#validation).
  */
 const MIN_ITEM_LENGTH = 64;
 /**
@@ -67,7 +68,7 @@ const MIN_ITEM_LENGTH = 64;
  * `oldestPendingId` at send time. That field tells the service which stored responses it can drop.
  */
 const PENDING_ID_REFRESH_COUNT = 32;
-/** The header of a list with fewer than 16 items. */
+/** The header length of a MessagePack array with fewer than 16 items. */
 const SHORT_LIST_HEADER_LENGTH = 1;
 const copier = new FrozenCopier('request');
 const writer = new PackedWriter();
@@ -106,7 +107,7 @@ export const CALL_NAMES = ['signal', 'timeoutMs'];
 export interface CommandOptions extends CallOptions {
   /**
    * Calls with the same key run only once, and all get the first result. This holds across all clients of the same
-   * caller. See `keyTtlMs`.
+   * caller. The limit `keyTtlMs` sets how long a key is remembered.
    */
   readonly idempotencyKey?: string | undefined;
 }
@@ -116,7 +117,9 @@ export const COMMAND_NAMES = ['idempotencyKey', ...CALL_NAMES];
 /** The options that only this package passes to a command. */
 interface OwnCommandOptions extends CommandOptions {
   readonly step?: SinkStep;
-  /** The bytes to substitute for the input's trailing empty byte array. They must not change during the call. */
+  /**
+   * Bytes that are sent in place of the empty byte array at the end of the input. Don't change them during the call.
+   */
   readonly trailingBytes?: readonly Uint8Array[];
 }
 
@@ -135,12 +138,12 @@ export class Calls {
   readonly #transport: CallTransport;
   readonly nowMs: () => number;
   #nextId = 0;
-  /** All commands with a lower id are no longer waiting for their responses. */
+  /** No command with a lower id is still waiting for its response. */
   #oldestPendingId = 0;
   /** The id of the last command created with more than `PENDING_ID_REFRESH_COUNT` earlier commands pending. */
   #lastBackloggedId = -1;
   #registration: Registration | undefined;
-  /** The incarnation that assigned the client's id. */
+  /** The cluster incarnation that assigned the client's id. */
   #registrationIncarnationId: string | undefined;
   #isRegistering = false;
   /** The calls that wait for a registration, oldest first. */
@@ -190,8 +193,7 @@ export class Calls {
     try {
       const registration = this.registration ?? (await this.#hello(getOptions()));
       const incarnationId = this.#transport.incarnationId();
-      // Store the registration only after all waiting calls resumed, or a new call from a microtask could overtake
-      // them.
+      // Store the registration only after all waiting calls have resumed. Otherwise a new call could overtake them.
       while (this.#waiters.size > 0) {
         this.#waiters.forEach((resolve) => void resolve(registration));
         this.#waiters.clear();
@@ -239,7 +241,7 @@ export class Calls {
       const known = pinned ?? this.registration;
       const isFirst = attempt === 1 && known !== undefined;
       if (!isFirst) {
-        // Copy the input, because the caller may change its bytes while this call waits.
+        // Copy the input, because the application may modify it while this call waits.
         plain = command === undefined ? cloneInput(plain) : inputOf(command);
       }
       const timeoutOptionText = isFirst ? undefined : withFields`timeoutMs=${Math.ceil(timeoutMs)}`;
@@ -282,7 +284,7 @@ export class Calls {
         throw transportFailure(name, error, signal, sendCount > 0);
       }
       if (response.code === 'NOT_STARTED') {
-        continue; // Retry with a new id. The rejection is stored, so a duplicate with the old id can't run.
+        continue; // Retry with a new id. The service stored the rejection, so a duplicate with the old id can't run.
       }
       if (response.code !== null && response.data === NOT_LOGGED && response.code in CALL_ERRORS) {
         // If the command was sent more than once, this rejection may come from an earlier leader, while the new leader
@@ -313,7 +315,8 @@ export class Calls {
    * `oldestPendingId`, which tells the service which responses arrived in the meantime. Otherwise the service would
    * keep the responses for the whole queue, and evict this client when they fill its memory.
    *
-   * @param lists each command as a list of one. So a large command, which is always sent alone, needs no copy.
+   * @param lists the commands, each encoded as a one-item list. That is already a valid message, so a large command,
+   *   which is always sent alone, needs no copy.
    */
   #pack(lists: readonly Uint8Array[]): Uint8Array {
     const first = lists[0] ?? fail('message has no command');

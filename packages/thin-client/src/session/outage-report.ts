@@ -11,8 +11,8 @@ const REPORT_AFTER_MS = 2000;
 
 /**
  * The client has lost its connection to the cluster, or has regained it. The two kinds of change alternate. `outageMs`
- * is measured from an unresponsive gateway's last frame, or from the oldest pending call. If there is neither, it is
- * measured from when the client detected the loss.
+ * counts from the last frame that an unresponsive gateway sent, or from the start of the oldest pending call. If
+ * neither applies, it counts from when the client detected the loss.
  */
 export type ConnectionChange =
   | { readonly isConnected: false; readonly cause: Error }
@@ -45,7 +45,7 @@ export class OutageReport {
    * Records that the cluster can't be reached. The report names the latest cause, because that one still prevents a
    * connection.
    *
-   * @param stalledMs how long the server has been unresponsive. A client needs seconds to detect that.
+   * @param stalledMs how long the server was already unresponsive before the client noticed, which can take seconds.
    */
   onLost(cause: Error, stalledMs: number): void {
     this.isLost = true;

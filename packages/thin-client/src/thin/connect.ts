@@ -28,7 +28,7 @@ import { openGatewayTransport } from './gateway-transport.ts';
 import { portableHost } from './portable-host.ts';
 import { socketUrlOf, webSocketsTo } from './web-sockets.ts';
 
-/** The registration gets at least this much time, even if connecting to the gateway has used up the connect timeout. */
+/** The minimum timeout for registering the client, even if reaching the gateway used up the connect timeout. */
 const MIN_REGISTRATION_MS = 5000;
 
 /** The options of a client that connects through a gateway. */
@@ -52,16 +52,18 @@ export interface UrlConnectOptions extends OutageOptions {
   readonly connectTimeoutMs?: Duration | undefined;
   /** Aborts the wait for the first connection. */
   readonly signal?: AbortSignal | undefined;
-  /** Receives the errors and warnings that belong to no pending call. By default they are logged. */
+  /** Receives the errors and warnings that are not related to a pending call. By default they are logged. */
   readonly errorHandler?: ((error: Error) => void) | undefined;
-  /** Logs the errors and warnings that belong to no call, if there is no `errorHandler`. Default: the console. */
+  /**
+   * Logs the errors and warnings that are not related to a call, if there is no `errorHandler`. Default: the console.
+   */
   readonly logger?: Logger | undefined;
 }
 
-/** All calls of a client of a topic server, regardless of its transport. */
+/** The methods that every topic server client has, regardless of its transport. */
 export type TopicServerCalls = Omit<ClientBase<Shape>, 'activate' | 'events'>;
 
-/** `Expect` has exact kinds, but it would enlarge a browser bundle. */
+/** A minimal type check. The validators in `Expect` are stricter, but would enlarge a browser bundle. */
 const ofType = (type: string) => ({ expected: `of type ${type}`, accepts: (value: unknown) => typeof value === type });
 const CHECKED_LATER = { expected: 'anything', accepts: () => true };
 
@@ -79,9 +81,9 @@ const OPTIONS: OptionKinds<UrlConnectOptions> = {
 /**
  * Connects to the topics of a cluster, through a gateway.
  *
- *     await using client = await connect({ url: 'https://events.example.com', token });
+ * await using client = await connect({ url: 'https://events.example.com', token });
  *
- * @throws ConfigurationError; CallError UNAUTHENTICATED; AeronError TIMEOUT with the cause; the reason of the signal.
+ * @throws ConfigurationError; CallError UNAUTHENTICATED; AeronError TIMEOUT with the cause; `signal.reason` on abort.
  */
 export function connect(options: UrlConnectOptions): Promise<TopicServerCalls>;
 /**
@@ -161,5 +163,5 @@ function checkUrlOptions(options: UrlConnectOptions | undefined): void {
 function loggingTo(logger = consoleLogger()): (error: Error) => void {
   const log = async (error: Error) =>
     dispatchLogMessage(logger, errorLogMessage(error, 'cluster-client', realTime.epochMs()));
-  return (error) => void log(error).catch(() => undefined); // a failing logger only loses the log message
+  return (error) => void log(error).catch(() => undefined); // if the logger fails, the log message is dropped
 }

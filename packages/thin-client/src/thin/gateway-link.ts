@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Maintains the connection: presents and renews the token, detects a dead gateway, and reconnects. */
+/** Maintains the connection to a gateway: sends and renews the token, detects a dead gateway, and reconnects. */
 import { AeronError, Backoff, realTime, toError, withFields } from '@aeron/base/internal';
 import {
   BYTES,
@@ -14,26 +14,28 @@ import {
 } from '@aeron/service-protocol/internal';
 import type { ClientHost } from '../session/call-transport.ts';
 
-/** The tick length for measuring a gateway's idle time. Counting ticks excludes pauses of the local event loop. */
+/** The interval of `tick`. A gateway's idle time is counted in ticks, so that local event loop stalls do not count. */
 export const TICK_MS = 900;
 /** The link pings even while responses arrive, because the gateway needs heartbeats too. */
 const PING_EVERY_TICKS = 2;
 /** The link disconnects from an unresponsive gateway after 3.6 to 4.5 s. */
 const IDLE_TIMEOUT_TICKS = 5;
-/** The longer timeout, used for the token function and for occasional connection attempts on a slow network. */
+/**
+ * A longer idle timeout. It applies to the token function, and to some connection attempts in case the network is slow.
+ */
 const SLOW_TIMEOUT_TICKS = 17;
 /** While connection attempts keep timing out, every third pass through the URLs uses the longer timeout. */
 const SLOW_PASS_INTERVAL = 3;
 const MIN_BACKOFF_MS = 50;
 const MAX_BACKOFF_MS = 3000;
-/** How long a rejected token is retried, because a new signing key takes time to reach all gateways. */
+/** How long to retry with a rejected token, because a new signing key takes time to reach all gateways. */
 const TOKEN_RETRY_TIMEOUT_MS = 10_000;
 const RENEW_AHEAD_MS = 60_000;
 const MIN_RENEW_DELAY_MS = 250;
 
-/** A connection that carries whole frames in order. */
+/** A connection that delivers complete frames, in order. */
 interface FrameSocket {
-  /** Names the peer in errors. */
+  /** Identifies the gateway in error messages. */
   readonly url?: string;
   /** True if the socket cannot report partial frames with `onProgress`, so large responses must be split. */
   readonly needsParts?: boolean;
@@ -83,14 +85,14 @@ interface LinkListener {
   onRejected(problem: string): void;
 }
 
-/** The state of one connection, starting with the wait for its token. */
+/** The state of one connection. It is created before the token for the connection is fetched. */
 interface Attempt {
   socket?: FrameSocket;
   isOpen: boolean;
   wasReady: boolean;
   tickCount: number;
   idleTickCount: number;
-  /** The parts of the next response. */
+  /** The parts received so far of a response that the gateway has split. */
   readonly parts: Uint8Array[];
 }
 
@@ -102,12 +104,12 @@ export class GatewayLink {
   readonly #config: LinkConfig;
   readonly #listener: LinkListener;
   #attempt: Attempt | undefined;
-  /** Cancels the next attempt, or the renewal of the token. */
+  /** Cancels the timer for the next connection attempt or token renewal. */
   #cancelTimer: (() => void) | undefined;
   readonly #backoffMs = new Backoff(MIN_BACKOFF_MS, MAX_BACKOFF_MS);
   /** The number of connection attempts that timed out since a gateway last responded. */
   #timeoutCount = 0;
-  /** The time of the first possibly permanent token rejection since the last `ready` frame. */
+  /** When the token was first rejected for a reason that may be permanent. A `ready` frame clears it. */
   #rejectedSinceMs: number | undefined;
   #hasBeenReady = false;
   #caller = '';
@@ -177,7 +179,7 @@ export class GatewayLink {
     const idleCount = ++attempt.idleTickCount;
     if (idleCount >= (usesSlowTimeout ? SLOW_TIMEOUT_TICKS : IDLE_TIMEOUT_TICKS)) {
       this.#timeoutCount += attempt.wasReady || attempt.socket === undefined ? 0 : 1;
-      this.#backoffMs.reset(); // the idle timeout was enough of a delay
+      this.#backoffMs.reset(); // reconnect soon, as the timeout has already delayed the retry
       const text = withFields`${this.awaitedName} did not respond: waitedMs=${(idleCount - 1) * TICK_MS}`;
       this.#onLost(new AeronError('TIMEOUT', text), 'TIMEOUT');
     } else if (attempt.isOpen && attempt.tickCount % PING_EVERY_TICKS === 0) {
@@ -233,8 +235,7 @@ export class GatewayLink {
 
   #onAccepted(caller: string, expiresInMs: number | null): void {
     if (this.#caller !== '' && caller !== this.#caller) {
-      // The new token names another caller. The link must close, or the pending calls would run with the permissions of
-      // another caller.
+      // The renewed token is for a different caller. Close, or pending calls would run with that caller's permissions.
       this.#reject(
         `the new token is for a different caller than the previous token: caller=${caller} lastCaller=${this.#caller}`,
       );
@@ -266,12 +267,11 @@ export class GatewayLink {
     this.#cancelTimer = host.after(Math.max(remainingMs - RENEW_AHEAD_MS, remainingMs / 2, MIN_RENEW_DELAY_MS), renew);
   }
 
-  /** Decides whether a rejected token closes the client. */
+  /** Decides whether to close the client after its token was rejected, instead of retrying. */
   #isFinal(reason: TransientReason | undefined): boolean {
     const canRenewToken = typeof this.#config.token === 'function';
     if (canRenewToken && reason !== undefined) {
-      // Keep retrying: the token function may return its last token for as long as the identity provider is
-      // unavailable.
+      // Keep retrying: while the identity provider is down, the token function may keep returning its old token.
       this.#rejectedSinceMs = undefined;
       return false;
     }

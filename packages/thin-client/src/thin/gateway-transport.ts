@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Carries the requests of a client through a gateway. A round is the time in which one session reaches one leader. At
- * the start of each round, the transport resends all pending requests. See docs/internals/typed-services.md#clients.
+ * Sends a client's requests through a gateway. A round is a period during which both the session and the leader stay
+ * the same. At the start of each round, the transport resends all pending requests. See
+ * docs/internals/typed-services.md#clients.
  */
 import {
   AeronError,
@@ -28,8 +29,8 @@ import type { OutageReport } from '../session/outage-report.ts';
 import { GatewayLink, type LinkConfig, type Ready, TICK_MS } from './gateway-link.ts';
 
 /**
- * The socket buffers at most about this many bytes. Further requests wait outside the socket. If such a request fails,
- * it is known to be unsent, so its outcome is `not-applied`.
+ * The approximate limit of the socket's send buffer. Further requests wait in the request queue. If a request fails
+ * there, it was never sent, so its outcome is `not-applied`.
  */
 const MAX_BUFFERED_LENGTH = 512 * 1024;
 /** How often to check whether a full socket has capacity again. Browsers have no event for that. */
@@ -38,7 +39,7 @@ const DRAIN_POLL_MS = 4;
 const CATCH_UP_MS = 50;
 
 interface TransportConfig extends LinkConfig {
-  /** How long to keep trying until a gateway first reaches the leader. */
+  /** The timeout for the first connection through a gateway to the leader, including retries. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
   readonly outages?: OutageReport;
@@ -48,7 +49,7 @@ interface TransportConfig extends LinkConfig {
  * Resolves when a gateway has reached the leader.
  *
  * @throws CallError UNAUTHENTICATED or FORBIDDEN; AeronError TIMEOUT with the last connection failure at each gateway;
- * the reason of the signal.
+ *   `signal.reason` on abort.
  */
 export async function openGatewayTransport(config: TransportConfig): Promise<CallTransport> {
   config.signal?.throwIfAborted();
@@ -250,11 +251,11 @@ class GatewayTransport implements CallTransport {
   }
 
   /**
-   * Ends the current round, which is the time in which one session reaches one leader.
+   * Ends the current round, a period with the same session and the same leader.
    *
    * @param isUnresponsive whether the gateway stopped responding. A query that has waited long for its response is
-   * normally blamed for blocking the leader, and is not sent again. If the gateway was unresponsive, no query is
-   * blamed.
+   *   normally suspected of blocking the leader, and is not resent. If the gateway was unresponsive, no query is
+   *   suspected.
    */
   #endRound(isUnresponsive = false): void {
     if (this.#isInRound) {

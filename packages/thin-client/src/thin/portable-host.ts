@@ -9,7 +9,7 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 /** All clients of a thread share this object, because they share the thread's event loop. */
 let sharedHost: Omit<ClientHost, 'report'> | undefined;
 
-/** Creates a `ClientHost`. `report` receives the errors and warnings that belong to no pending call. */
+/** Creates a `ClientHost`. `report` receives the errors and warnings that are not related to a pending call. */
 export function portableHost(report: (error: Error) => void): ClientHost {
   sharedHost ??= {
     nowMs: realTime.nowMs,

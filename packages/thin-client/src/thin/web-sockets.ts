@@ -61,10 +61,11 @@ export async function webSocketsTo(urls: readonly URL[]): Promise<OpenFrameSocke
   let count = 0;
   return (listener) => {
     const target = urls[count++ % urls.length] as URL;
-    const url = target.origin + target.pathname; // for errors; without the query, which may hold a secret for a proxy
+    // for error messages; omits the query string, which may hold a proxy's secret
+    const url = target.origin + target.pathname;
     let cause: (Error & { code?: string }) | undefined;
     const onError = (error: Error): void => {
-      cause ??= error; // undefined in a browser, which prints the cause only to its console
+      cause ??= error; // browsers provide no error here, and only print it to their console
     };
     const { socket, needsParts, close } = create(target, { onError, onProgress: () => listener.onProgress?.() });
     let problem = 'cannot connect to the gateway';
@@ -108,8 +109,8 @@ function standardSockets(): CreateSocket {
 }
 
 /**
- * Whether to use the platform's WebSocket: true if it is not Node's, or if `node:net` is missing. `process.versions` is
- * unreliable here, because many runtimes imitate it.
+ * Whether to use the global WebSocket instead of `ws`: true if it exists, and the runtime is not Node or lacks
+ * `node:net`. `process.versions` is unreliable here, because many runtimes imitate it.
  */
 function prefersNativeWebSocket(): boolean {
   const { WebSocket, navigator } = globalThis as { WebSocket?: unknown; navigator?: { userAgent?: string } };
@@ -118,8 +119,8 @@ function prefersNativeWebSocket(): boolean {
 }
 
 /**
- * Creates sockets with the package `ws`. Unlike the built-in WebSocket of newer Node versions, they report the cause of
- * an error, take a proxy, and need not keep the process alive.
+ * Creates sockets with the package `ws`. Unlike Node's built-in WebSocket, these sockets report the cause of an error,
+ * support a proxy, and can be unref'd.
  *
  * @returns undefined if the platform's own WebSocket must be used.
  */
@@ -135,7 +136,8 @@ async function nodeSockets(urls: readonly URL[]): Promise<CreateSocket | undefin
     const closeAbort = new AbortController();
     const options = { perMessageDeflate: false, ...(proxy && tunnelTo(url, proxy, libraries, closeAbort.signal)) };
     const socket = new libraries.WebSocket(url.href, GATEWAY_PROTOCOL, options);
-    const proxyField = proxy === undefined ? '' : ` proxy=${proxy.host}`; // the whole URL may hold a password
+    // only the host, as the full URL may hold a password
+    const proxyField = proxy === undefined ? '' : ` proxy=${proxy.host}`;
     socket.once('upgrade', ({ socket: stream }) => {
       stream.unref().setKeepAlive(true, KEEP_ALIVE_MS);
       socket.once('open', () => stream.on('data', onProgress));
@@ -170,7 +172,7 @@ function proxyFor(url: URL, libraries: Libraries): URL | undefined {
   if (envProxy === '') {
     return undefined;
   }
-  // For a bare `host:port`, the library assumes the gateway's scheme. Use `http` instead, as curl does.
+  // For a proxy without a scheme, `getProxyForUrl` assumes the gateway's scheme. Use `http` instead, as curl does.
   const text = Object.values(globalThis.process.env).includes(envProxy) ? envProxy : envProxy.replace(/^https/, 'http');
   if (!/^https?:/i.test(text) || !URL.canParse(text)) {
     throw new ConfigurationError(
@@ -187,7 +189,7 @@ function tunnelTo({ hostname }: URL, proxy: URL, libraries: Libraries, signal: A
   // certificate with the name of the proxy.
   const checkServerIdentity: typeof tls.checkServerIdentity = (_, certificate) =>
     tls.checkServerIdentity(hostname.replace(/^\[|\]$/g, ''), certificate);
-  // The declarations of `ws` have a wrong type for this function.
+  // The cast is needed because the type declarations of `ws` are wrong for `checkServerIdentity`.
   return {
     agent: new (libraries.loadProxyAgent())(proxy, { signal }),
     checkServerIdentity: checkServerIdentity as never,
@@ -201,8 +203,7 @@ function explainResponse(response: IncomingMessage, proxyField: string, onText: 
   const end = (): void => {
     const [, code, message] =
       /^\{"code":"(\w+)","outcome":"[\w-]+","message":"((?:[^"\\\p{Cc}]|\\.)*)/u.exec(body) ?? [];
-    // Only the gateway's HTTP routes respond with these codes, so the request must have lost its WebSocket headers on
-    // the way.
+    // Only the gateway's plain HTTP routes return these codes, so a proxy must have removed the upgrade headers.
     const isDropped = code === 'UNAUTHENTICATED' || code === 'UNKNOWN_CALL';
     const advice =
       status === 407

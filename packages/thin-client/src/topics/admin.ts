@@ -22,18 +22,18 @@ import type { TopicLink } from './topic-link.ts';
 /** The options of `removeCaller`. */
 export interface RemoveOptions extends CallOptions {
   /**
-   * The caller that inherits the removed caller's topics, consumers and dead letters. With a new owner, none of them is
+   * The caller that inherits the removed caller's topics, consumers and dead letters. If this is set, none of them is
    * deleted.
    */
   readonly newOwner?: string | undefined;
   /**
-   * If true, topics are deleted even if other callers have used them, or may read them through a grant or an ACL. This
-   * option applies only if there is no new owner.
+   * If true, the removed caller's topics are deleted even if other callers have used them, or may read them through a
+   * grant or an ACL. This option applies only without `newOwner`.
    */
   readonly force?: boolean | undefined;
 }
 
-/** A corrupt part of a topic's files. Its range of offsets is empty if it holds no message that is still retained. */
+/** A corrupt part of a topic's files. Its offset range is empty if the part contains no retained message. */
 export interface CorruptRange extends CorruptMessages {
   /** The length of the corrupt range in the file. */
   readonly bytes: number;
@@ -47,8 +47,9 @@ export interface CorruptRange extends CorruptMessages {
 }
 
 /**
- * Administrative calls. They need the key of a member, or the service's permission `admin`. A change takes effect on
- * all members immediately, even for loops that are already running. A call that fails rejects with a `CallError`.
+ * Administrative calls. They require the security key of a cluster member, or the service's `admin` permission. A
+ * change takes effect on all members immediately, even for readers and consumers that are already running. A call that
+ * fails rejects with a `CallError`.
  */
 export interface AdminCalls {
   /**
@@ -60,7 +61,8 @@ export interface AdminCalls {
    */
   grant(caller: string, permissions: readonly TopicPermission[], topics: string, options?: CallOptions): Promise<void>;
   /**
-   * Removes permissions from the grant with this caller and this pattern. Other grants, ACLs and ownership stay.
+   * Removes permissions from the grant with this caller and this topic pattern. Other grants, ACLs and ownership are
+   * not affected.
    *
    * @throws CallError INVALID_INPUT if that grant has none of the permissions.
    */
@@ -86,8 +88,8 @@ export interface AdminCalls {
    */
   removeCaller(caller: string, options?: RemoveOptions): Promise<Removed>;
   /**
-   * Reads all of a topic from the disk of the leader, which repairs what it can from the other members. `timeoutMs`
-   * applies to each step of a few MiB.
+   * Reads an entire topic from the leader's disk. The leader repairs corrupt data from the other members where it can.
+   * The topic is read in steps of a few MiB, and `timeoutMs` applies to each step.
    *
    * @returns the ranges that are still corrupt.
    * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
@@ -98,7 +100,7 @@ export interface AdminCalls {
    * then skip those messages.
    *
    * @returns the corrupt ranges whose loss was accepted.
-   * @throws CallError NOT_READY while a member that was not reached may have a copy, unless `force` is given.
+   * @throws CallError NOT_READY if an unreachable member may have an intact copy, unless `force` is given.
    */
   acceptLoss(topic: string, options?: CallOptions & { readonly force?: boolean | undefined }): Promise<CorruptRange[]>;
   /**
@@ -110,10 +112,10 @@ export interface AdminCalls {
    */
   inspect(topic: string, consumer: string, options?: CallOptions): Promise<Inspection>;
   /**
-   * Makes the message at `offset` due now, if it waits for a retry or for its scheduled time. Without an offset, all
-   * messages that wait for a retry become due.
+   * Makes the message at `offset` deliverable now, if it is waiting for a retry or for its scheduled time. Without an
+   * offset, this applies to all messages that are waiting for a retry.
    *
-   * @returns the number of messages that became due.
+   * @returns the number of messages that became deliverable.
    * @throws the errors of `inspect`.
    */
   retryNow(
@@ -122,10 +124,10 @@ export interface AdminCalls {
     options?: CallOptions & { readonly offset?: number | undefined; readonly isRedriven?: boolean | undefined },
   ): Promise<number>;
   /**
-   * Makes a consumer skip a message, which does not become a dead letter. An exclusive consumer (see `consume`)
-   * can skip only its next message.
+   * Makes a consumer skip a message, which does not become a dead letter. An exclusive consumer (see `consume`) can
+   * skip only its next message.
    *
-   * @throws CallError INVALID_INPUT if the message is done, or waits for an earlier one.
+   * @throws CallError INVALID_INPUT if the message is already completed, or is waiting for an earlier message.
    */
   skip(
     topic: string,
@@ -141,8 +143,8 @@ export interface AdminCalls {
    */
   evict(topic: string, consumer: string, instance: number, options?: CallOptions): Promise<void>;
   /**
-   * Keeps the feature level from rising, so that the members can roll back to their previous release after an upgrade.
-   * With `false`, the level rises as soon as all voters can run a higher one.
+   * Prevents the feature level from rising, so that the members can roll back to their previous release after an
+   * upgrade. If `isHeld` is false, the level rises as soon as all voters support a higher one.
    *
    * @returns the current level.
    * @throws CallError FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
@@ -153,7 +155,7 @@ export interface AdminCalls {
 async function findCorruption(link: TopicLink, topic: string, options: CallOptions | undefined) {
   const corrupt: CorruptionReport[] = [];
   let step = await link.query('aeron.verify', { topic, offset: null }, options);
-  // The verification stops at the topic's current end, so that it finishes even if the topic keeps growing.
+  // Stop at the end offset that the topic has now, so that verification finishes even if the topic keeps growing.
   const { endOffset } = step;
   while (step.nextOffset < Math.min(endOffset, step.endOffset)) {
     step = await link.query('aeron.verify', { topic, offset: step.nextOffset }, options);
@@ -231,7 +233,7 @@ export function adminCalls(link: TopicLink): AdminCalls {
       const recoverable = corrupt.find(({ part }) => part.mayHaveCopy)?.part;
       if (recoverable !== undefined && !force) {
         const advice = 'Start the members that are down, and retry. If they are permanently lost, add --force';
-        const text = `loss not accepted, because a member may still have a copy: topic=${topic}; ${recoverable.problem}`;
+        const text = `loss not accepted, because a member may still have a copy of the corrupt messages: topic=${topic}; ${recoverable.problem}`;
         throw new CallError('NOT_READY', `${text}. ${advice}`, { outcome: 'not-applied' });
       }
       for (const { loss } of corrupt) {

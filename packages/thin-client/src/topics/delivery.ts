@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One message at a worker: its delivery state, and the operations available to its handler. */
+/** A message that a worker has received: its delivery state, and the operations available to its handler. */
 
 import type { Bytes, Duration } from '@aeron/base/internal';
 import {
@@ -16,7 +16,7 @@ import { invalid } from '../session/calls.ts';
 import type { MessageOptions } from './messages.ts';
 import { boundedMs, parseTimeMs } from './topic-link.ts';
 
-/** Each error message in a chain of causes is truncated to this length, to leave space for the others. */
+/** Each message in an error's `cause` chain is truncated to this length, to leave space for the other messages. */
 const MAX_CAUSE_LENGTH = 300;
 const MAX_CAUSE_COUNT = 6;
 
@@ -25,7 +25,7 @@ export type OutputOptions = Omit<MessageOptions, 'id'>;
 
 /** The delivery metadata and operations of a message that a worker receives. */
 export interface Delivered {
-  /** 1 for the first delivery. */
+  /** How many times the message has been delivered, including this delivery. */
   readonly deliveryCount: number;
   /** Why the message is redelivered. Undefined for its first delivery. */
   readonly redeliveryReason: RedeliveryReason | undefined;
@@ -52,8 +52,8 @@ export interface Delivered {
   /** Makes the message a dead letter when the handler returns, without retries: `return message.fail(error)`. */
   fail(error: unknown): void;
   /**
-   * Publishes a message atomically with marking this message as done. So the new message is stored once, however often
-   * the handler runs, and not at all if the handler fails.
+   * Publishes a message atomically with marking this message as done. The new message is stored only once, even if the
+   * handler runs several times. It is not stored if the handler fails.
    *
    * @param topic a topic that the same client has opened.
    * @throws CallError INVALID_INPUT.
@@ -67,7 +67,7 @@ export interface FailedDelivery {
   readonly key: string | undefined;
   readonly deliveryCount: number;
   readonly reason: RedeliveryReason;
-  /** Whether this was the last delivery, so that the message becomes a dead letter. */
+  /** Whether this was the last allowed delivery. If so, the message becomes a dead letter. */
   readonly isLast: boolean;
 }
 
@@ -81,7 +81,7 @@ export interface Batch {
   readonly endMs: number;
 }
 
-/** The worker's interface for a delivery. */
+/** The functions of the worker that a `Delivery` calls. */
 export interface DeliveryHost {
   extend(inFlight: InFlightMessage, duration: Duration | undefined): Promise<void>;
   outputOf(topic: object, value: unknown, options: OutputOptions): { readonly topic: string; readonly record: Bytes };
@@ -94,7 +94,7 @@ export class InFlightMessage {
   readonly id: number;
   readonly offset: number;
   readonly timeMs: number;
-  /** The position of the message's record in `batch.records`. It is -1 for an event that the caller may not see. */
+  /** The byte position of the message's record in `batch.records`; -1 for an event that the caller may not see. */
   readonly start: number;
   /** `overdue` means that the worker abandoned the message, but its handler is still running. */
   state: 'queued' | 'running' | 'overdue' | 'ended' = 'queued';
@@ -102,8 +102,8 @@ export class InFlightMessage {
   /** The next message with the same key. It is queued when this message is done. */
   nextWithKey: InFlightMessage | undefined;
   /**
-   * True if the previous message with this key finished without publishing. That message's acknowledgement goes into a
-   * periodic `take` command, which must be sent before this message's result.
+   * True if the handler of the previous message with this key published nothing. That message is acknowledged by the
+   * next periodic `take` command, which must be sent before this message's result.
    */
   followsSimpleAck = false;
   deadlineMs = 0;
@@ -141,8 +141,8 @@ export class InFlightMessage {
 }
 
 /**
- * Implements the functions of a worker's message. Each is a getter that creates a bound function on demand. So a
- * handler can destructure them, and a handler that does not use them pays nothing.
+ * Implements the methods of a message that a worker receives. Each is a getter that creates a bound function on demand.
+ * This lets a handler destructure the methods, and costs nothing if they are not used.
  */
 export class Delivery implements Delivered {
   readonly deliveryCount: number;
@@ -206,8 +206,7 @@ export class Delivery implements Delivered {
 /** Joins the messages of an error and its causes, because a message such as "fetch failed" says little alone. */
 export function formatHandlerError(thrown: unknown, maxLength = MAX_ERROR_LENGTH): string {
   const texts: string[] = [];
-  // The message of an INVALID_VALUE error is replaced, because its advice is for `read` and `consume` loops, not for
-  // workers.
+  // Replace the message of an INVALID_VALUE error, because its advice applies to `read` and `consume`, not workers.
   const isInvalid = thrown instanceof CallError && thrown.code === 'INVALID_VALUE';
   let error = isInvalid ? new Error('the message does not match the schema', { cause: thrown.cause }) : thrown;
   try {

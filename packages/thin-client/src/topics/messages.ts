@@ -45,18 +45,24 @@ export interface Contents<Value> {
   readonly value: Value;
   /** The id that the producer assigned. */
   readonly id: string | undefined;
-  /** When the message is due for workers, in Unix epoch ms. Undefined unless it was published with `delay` or `at`. */
+  /**
+   * The earliest time at which workers get the message, in Unix epoch ms. Undefined unless it was published with
+   * `delay` or `at`.
+   */
   readonly dueMs: number | undefined;
 }
 
 /** A message as `read` and `consume` yield it. */
 export type Stored<Body> = MessageInfo &
   Body & {
-    /** The position after this message. Store it atomically with the message's effect, to resume from there. */
+    /**
+     * The position after this message. To resume from here, store it atomically with the result of processing the
+     * message.
+     */
     readonly checkpoint: string;
   };
 
-/** The options that can be published together with a value. */
+/** The options for publishing one message. */
 export interface MessageOptions {
   /** The ordering key, up to 255 bytes. Workers get the messages of one key in order, and one at a time. */
   readonly key?: string | undefined;
@@ -65,8 +71,8 @@ export interface MessageOptions {
   /** The message headers, up to 16 KiB. Names that start with `aeron-` are reserved. */
   readonly headers?: MessageHeaders | undefined;
   /**
-   * Workers get the message this long after it was stored. Until then it does not block later messages with the same
-   * key. `read` and `consume` get the message immediately.
+   * Delays the delivery to workers by this duration, measured from when the message is stored. Until then it does not
+   * block later messages with the same key. `read` and `consume` get the message immediately.
    */
   readonly delay?: Duration | undefined;
   /** Like `delay`, but specifies an absolute time on the cluster's clock. */
@@ -86,13 +92,14 @@ export type MessageDecoder = (
 ) => MessageInfo;
 
 /**
- * A special schema for the tool that copies topics. With it, the value of a message that is read is the whole
- * `DecodedRecord`. A published value is a sequence of encoded records, which the cluster checks and then appends all or
- * none.
+ * A special schema for the tool that copies topics. When reading, a message's value is the entire `DecodedRecord`. When
+ * publishing, the value is a sequence of encoded records, which the cluster validates and then appends atomically.
  */
 export const VERBATIM: Schema = { '~standard': { version: 1, validate: (value) => ({ value }) } };
 
-/** Returns a topic's message decoder. Without a schema, values are the stored bytes, even if the producer had one. */
+/**
+ * Returns a topic's message decoder. Without a schema, values are the stored bytes, even if the producer used a schema.
+ */
 export function valueDecoder(topic: string, schema: Schema | undefined): MessageDecoder {
   return (record, offset, timeMs, checkpoint) => {
     const { key, id, headers, value: bytes, isPacked } = record;
@@ -113,14 +120,14 @@ export function valueDecoder(topic: string, schema: Schema | undefined): Message
 }
 
 /**
- * The error text for a dead letter whose worker was lost. The client adds it, because rewording a text stored by the
- * members would change replicated results (docs/internals/typed-services.md#feature-levels).
+ * The error text for a dead letter whose worker was lost. It is added by the client and not stored by the members, so
+ * that it can be reworded without changing replicated results (docs/internals/typed-services.md#feature-levels).
  */
 const LOST_ERROR = 'its worker crashed, stalled or lost its connection while processing this message';
 
 /**
  * Wraps a decoder for dead letters, so that a value that fails the schema sets `invalid` instead of throwing. The
- * schema failure may be why the message became a dead letter, so it must not end the loop.
+ * schema failure may be why the message became a dead letter, so it must not stop the reader.
  */
 export function deadLetterDecoder(decodeMessage: MessageDecoder): MessageDecoder {
   return (stored, offset, timeMs, checkpoint) => {
@@ -157,8 +164,8 @@ function unpackedValue(bytes: Uint8Array): unknown {
 /**
  * Encodes a value and its options as a record. The record contains a copy of the value, and can be recycled.
  *
- * @param isTraced whether to add the active span as a header. The members pass false, because their spans differ but
- * their records must be identical.
+ * @param isTraced whether to add the active span as a header. Cluster members pass false, because each has a different
+ *   span, but all must produce identical records.
  * @throws CallError INVALID_INPUT.
  */
 export function encodeMessage(

@@ -23,8 +23,8 @@ import {
 import { hasCode, type TopicLink } from './topic-link.ts';
 
 /**
- * While this many batches are in flight, new messages accumulate in the next batch, because a log entry costs more than
- * 100 messages do.
+ * With this many batches in flight, only full batches are sent. The overhead of one log entry exceeds the cost of 100
+ * messages.
  */
 const MAX_PARTIAL_BATCHES = 2;
 const MAX_FULL_BATCHES = 16;
@@ -49,10 +49,10 @@ interface Batch {
   readonly entries: Entry[];
   length: number;
   readonly maxLength: number;
-  /** Whether the values are MessagePack. A batch has one encoding, because a topic rejects a batch as a whole. */
+  /** Whether the values are MessagePack. Encodings are not mixed, because a topic can only reject an entire batch. */
   readonly isPacked: boolean;
   attemptCount: number;
-  /** The deadline of the batch's callers, if their timeout is longer than the default. Otherwise 0. */
+  /** The latest deadline of the batch's `publish` calls, if their timeouts exceed the default. Otherwise 0. */
   deadlineMs: number;
 }
 
@@ -69,7 +69,7 @@ export class Producer {
    * could reject a batch with an expired id, and accept a later batch with a new id, which would reorder the messages.
    */
   #registration: Registration | undefined;
-  /** Whether sending is already scheduled, for a microtask or for the end of a registration. */
+  /** Whether a send is already scheduled, either in a microtask or for when the client's registration completes. */
   #isWaiting = false;
   #onIdle: (() => void) | undefined;
   readonly #drain = (): Promise<void> =>
@@ -121,7 +121,7 @@ export class Producer {
     if (!this.#isWaiting) {
       this.#isWaiting = true;
       this.#link.beforeClose.add(this.#drain);
-      realTime.queueMicrotask(this.#resume); // calls that are made together share a batch
+      realTime.queueMicrotask(this.#resume); // so that calls in the same tick share a batch
     }
   }
 
@@ -198,9 +198,9 @@ export class Producer {
   }
 
   /**
-   * Settles the calls of a batch that got its response. If the current time slice is used up, this batch and all later
-   * ones wait for the next event loop iteration. This is decided per batch and not per call, or else a later message
-   * could be acknowledged before an earlier one.
+   * Settles the `publish` calls of a batch after its response. If it is time to yield to the event loop, this batch and
+   * all later ones wait for the next iteration. Yielding per call instead of per batch could acknowledge a later
+   * message before an earlier one.
    */
   #onCompleted(settle: () => void): void {
     const proceed = (): void => {
@@ -224,8 +224,8 @@ export class Producer {
     for (const { reject } of batch.entries) {
       reject(error);
     }
-    // The queued batches fail too. After a timeout, each would take just as long to fail. After a change of
-    // incarnation, they were meant for the previous incarnation.
+    // Fail the queued batches too. After a timeout, each of them would also wait until it times out. After a change of
+    // incarnation, they must not be sent, because they were meant for the previous incarnation.
     if (hasCode(error, 'TIMEOUT') || hasCode(error, 'INCARNATION_CHANGED')) {
       this.#failQueue(error);
     }

@@ -25,10 +25,10 @@ import { hasCode, type TopicLink } from './topic-link.ts';
 const NO_TIMEOUT = Number.POSITIVE_INFINITY;
 /** How many reads one loop keeps in flight, so that the leader need not wait for the loop's next request. */
 const READS_AHEAD = 3;
-/** A consumer stores its position at most this often, because each stored position is an entry in the log. */
+/** A consumer commits its offset at most this often, because each commit is an entry in the cluster's log. */
 const COMMIT_INTERVAL_MS = 100;
 /**
- * How long an instance may assume that it still holds its consumer after the cluster confirmed this. This is safe
+ * How long an instance may assume that it still owns its consumer after the cluster last confirmed that. This is safe
  * because the session timeout is several seconds. After this time, the instance checks again before yielding a message.
  */
 const CONFIRMATION_TTL_MS = 1000;
@@ -134,8 +134,8 @@ export class Fetcher {
   }
 
   /**
-   * Returns the result that continues at `cursor`. A read-ahead request carries the cursor from when it was sent, which
-   * may be out of date. If a new leader responded from that old cursor, the loop discards its reads and retries.
+   * Returns the read result that starts at `cursor`. A pipelined read carries the cursor as of when it was sent. If a
+   * new leader responds from that outdated cursor, this method discards the pending reads and retries.
    */
   async #nextResult(cursor: TopicCursor): Promise<ReadResult> {
     const { link } = this.#source;
@@ -156,8 +156,8 @@ export class Fetcher {
           return result;
         }
       } catch (error) {
-        // A loop without a consumer retries after a restore. The service can tell from the fingerprint whether it still
-        // has all messages that this loop has seen.
+        // An anonymous reader retries after a cluster restore. The service uses the cursor's fingerprint to check that
+        // it still has all messages that this reader has seen.
         const isRestored =
           this.#holder.consumer === null && isAeronError((error as Error).cause, 'CLUSTER_INCARNATION_CHANGED');
         if (!(isRestored || (hasCode(error, 'MESSAGES_DELETED') && oldest.offset < cursor.offset))) {
@@ -172,8 +172,8 @@ export class Fetcher {
   #read(from: Start, reader: number | null): Promise<ReadResult> {
     const { link, topic } = this.#source;
     const input = { topic, from, maxBytes: link.readLength, only: this.#params.only, reader, ...this.#holder };
-    // A read may continue in a new incarnation of the cluster only if that incarnation can verify the read's start. An
-    // offset without a fingerprint would be accepted unchecked.
+    // A read may be resent to a restored cluster only if the cluster can verify the read's start position. An offset
+    // without a fingerprint would be accepted unchecked.
     const isVerifiable = this.#holder.consumer === null && (typeof from === 'string' || 'fingerprint' in from);
     return link.query('aeron.read', input, {
       signal: this.#abort.signal,
@@ -219,7 +219,7 @@ function isWithin(ranges: Acquired['skipped'], offset: number): boolean {
   return ranges.some(([firstOffset, nextOffset]) => offset >= firstOffset && offset < nextOffset);
 }
 
-/** Handles a loop's error: throws the signal's reason if aborted, ignores CLOSED, and rethrows anything else. */
+/** Throws the signal's reason if the signal was aborted. Otherwise rethrows `error`, unless its code is CLOSED. */
 function rethrowUnlessClosed(error: unknown, signal: AbortSignal | undefined): void {
   signal?.throwIfAborted();
   if (!hasCode(error, 'CLOSED')) {
@@ -259,12 +259,11 @@ export async function* read<Item>(
   }
 }
 
-/** One instance's exclusive hold on a consumer. It commits the consumer's position in the background. */
+/** One instance's exclusive ownership of a consumer. It commits the consumer's offset in the background. */
 class ConsumerOwnership {
   readonly epoch: number;
   /**
-   * The offset up to which a previous instance processed messages, if that instance reported it only after losing the
-   * consumer.
+   * The offset that a previous instance committed after it had already lost the consumer. Earlier messages are done.
    */
   lateOffset = 0;
   /** Whether the body of the loop is handling a message right now. */
@@ -272,7 +271,7 @@ class ConsumerOwnership {
   /** The error that ended the loop. The final commit stores it for `aeron-topics why`. */
   error: string | null = null;
   #onHandled: (() => void) | undefined;
-  /** All messages before this offset are done. */
+  /** All messages before this offset have been processed. */
   #offset: number;
   #storedOffset: number;
   /** The send time of the last successful commit. */
@@ -337,7 +336,7 @@ class ConsumerOwnership {
     if (this.#finalCommit !== undefined) {
       // A closing instance sends no more commits, so it cannot confirm ownership. Throw, or `confirm` would loop
       // forever.
-      throw new CallError('CLOSED', 'the instance released its consumer', { outcome: 'not-applied' });
+      throw new CallError('CLOSED', 'this instance has already released its consumer', { outcome: 'not-applied' });
     }
     const { link } = this.#source;
     const isRecent = link.nowMs() - this.#confirmedMs < CONFIRMATION_TTL_MS && this.#confirmedMs >= link.sessionLostMs;
@@ -345,8 +344,8 @@ class ConsumerOwnership {
   }
 
   /**
-   * Commits the position and releases the consumer. If a message is in progress, the consumer is released only when the
-   * session closes.
+   * Commits the offset and releases the consumer. If a message is still being handled, the consumer is released only
+   * when the session closes.
    */
   readonly end = (): Promise<void> => {
     this.#cancelTimer?.();
@@ -378,7 +377,7 @@ class ConsumerOwnership {
     );
   }
 
-  /** Stores the position in the cluster. Commits are sent one at a time, so that they can't overtake each other. */
+  /** Commits the offset to the cluster. Commits are sent one at a time, so that they can't be reordered. */
   #commit(isLast: boolean): Promise<void> {
     const { link, topic } = this.#source;
     const send = async (): Promise<void> => {
@@ -450,7 +449,7 @@ async function acquire(
   }
 }
 
-/** Awaits `pending`, or rejects when the signal fires. `onLate` receives a result that arrives after the abort. */
+/** Awaits `pending`, but rejects if the signal aborts first. `onLate` receives a result that arrives after that. */
 export function untilAborted<Result>(
   pending: Promise<Result>,
   signal: AbortSignal | undefined,
@@ -474,8 +473,8 @@ async function resolveStart({ checkpoint, from }: ConsumeParams, acquired: Acqui
   const stored = await checkpoint?.({ epoch: acquired.epoch });
   if (stored === undefined || stored === null) {
     const offset = checkpoint === undefined ? acquired.offset : acquired.initialOffset;
-    // A new consumer reads from `start` instead of a fixed offset. A full topic may drop its oldest message before the
-    // first read, and that must not count as a missed message.
+    // A new consumer reads from `start` rather than from the oldest offset. Retention may delete the oldest message
+    // before the first read, and that must not be reported as a missed message.
     return acquired.isNew && from === 'start' ? from : { offset };
   }
   const cursor = parseCheckpoint(stored);
@@ -519,8 +518,7 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
         const { messages, nextOffset } = (await fetcher.next()) ?? fail("a consumer's cursor ended unexpectedly");
         for (const item of splitItems(messages)) {
           const { offset } = lastMessageOf(item);
-          // Commit the loop's actual position for operators, because the application's checkpoint may differ from the
-          // cluster's.
+          // The application's checkpoint may differ from the committed offset. Commit the actual offset, for operators.
           if (params.checkpoint !== undefined) {
             ownership.onDone(Array.isArray(item) ? (item[0]?.offset ?? offset) : offset);
           }
@@ -558,7 +556,7 @@ export async function* consume<Item extends MessageInfo | MessageInfo[]>(
       const text = withFields`this instance lost its consumer to another instance and is waiting to reacquire it: topic=${topic} consumer=${consumer}`;
       link.warn('CONSUMER_TAKEN_OVER', text, error);
     } finally {
-      // Record a generic error, because an iterator cannot see what the body of its loop threw.
+      // Record a generic error, because a generator cannot see what the body of the `for await` loop threw.
       if (ownership?.isHandling) {
         ownership.error ??= 'the application left its consume loop at this message, with an error or a break';
       }

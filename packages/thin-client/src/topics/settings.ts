@@ -63,7 +63,7 @@ function parseAccess(access: TopicAccess): TopicAccess {
   return Object.fromEntries(lists.map(([action, callers]) => [action, callers ? [...callers].sort() : null]));
 }
 
-/** Returns the requested settings that differ from the topic's, by name. Each has a message that shows both values. */
+/** Maps each requested setting that differs from the topic's current setting to a string with both values. */
 export function differencesOf(info: TopicInfo, requested: Partial<TopicSettings>): Map<string, string> {
   const current = new Map(settingEntriesOf(info));
   const differences = new Map<string, string>();
@@ -77,8 +77,8 @@ export function differencesOf(info: TopicInfo, requested: Partial<TopicSettings>
 }
 
 /**
- * Applies the application's topic settings, unless the call could not change any of them. Warns if the topic's settings
- * still differ afterwards.
+ * Applies the application's topic settings. Skips the command if it could not change any setting. Warns if the topic's
+ * settings still differ afterwards.
  */
 export async function declare(
   link: TopicLink,
@@ -103,7 +103,7 @@ export async function declare(
   if (differences.size > 0) {
     const details = withFields`topic=${topic} ${[...differences.values()].join(' ')}`;
     const advice = 'Omit the setting, or change it with configure() or aeron-topics configure';
-    const text = withFields`the topic keeps its existing settings, which differ from this application's: ${details}. ${advice}`;
+    const text = withFields`the topic keeps its existing settings, which differ from those that this application requested: ${details}. ${advice}`;
     link.report(new AeronError('TOPIC_SETTINGS_DIFFER', text));
   }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A sink runs a command for each message of a topic. Each command carries a `SinkStep`, with which the members advance
- * the consumer in the same log entry. So the client holds no important state.
+ * A sink runs a command for each message of a topic. Each command carries a `SinkStep`, so that the members run the
+ * command and advance the consumer's offset in the same log entry. The client therefore needs no durable state.
  *
  * Whenever the client is unsure which commands have run, it reacquires the consumer. That fences the commands that are
  * still in flight, and tells the client where to continue. See docs/internals/typed-services.md#consumers.
@@ -26,8 +26,8 @@ import { hasCode, type TopicPosition } from './topic-link.ts';
 
 const NO_TIMEOUT = { timeoutMs: Number.POSITIVE_INFINITY };
 /**
- * The maximum number of commands in flight. The window starts at 1 and doubles on success, because one failure
- * invalidates all later commands.
+ * The maximum number of commands in flight. The number starts at 1 and doubles after each successful batch, because one
+ * failed command invalidates all later ones.
  */
 const MAX_WINDOW_COUNT = 512;
 const MIN_BACKOFF_MS = 100;
@@ -55,9 +55,9 @@ export interface SinkOptions<Value> {
   /** Where a new consumer starts; default `start`. An existing consumer continues from its stored position. */
   readonly from?: Exclude<TopicPosition, string> | 'start' | 'now' | undefined;
   /**
-   * Called when the command fails through `fail`, or with NOT_UNIQUE. The message already counts as done, so if the
-   * process crashes before this callback runs, the callback is never called for it. By default, the client's
-   * `errorHandler` gets a warning.
+   * Called when the command's handler calls `fail`, or the command fails with NOT_UNIQUE. The message's offset is
+   * already committed, so a crash at this point means that the callback is never called for that message. By default,
+   * the client's `errorHandler` gets a warning.
    */
   readonly onRejected?: ((error: CallError, message: Stored<Contents<Value>>) => unknown) | undefined;
   /** Stops the sink, so that another instance can take over. `sink` resolves when its in-flight commands complete. */
@@ -121,7 +121,7 @@ class Sink {
   readonly #inContext = captureAsyncContext();
   /** Undefined while the sink makes progress, so that the first retry is immediate. */
   #backoffMs: Backoff | undefined;
-  /** The error code about which the sink has already warned since it last made progress. */
+  /** The error code of the last warning since the sink last made progress. It prevents repeated warnings. */
   #warnedCode: string | undefined;
 
   constructor(source: Source, target: Target, params: SinkParams & { readonly signal: AbortSignal }) {
@@ -167,12 +167,12 @@ class Sink {
         .finally(() => link.stop(reader));
     }
     // The sink must watch for a restore, because the consumer's epoch does not reveal one. A restored cluster may have
-    // the same epoch, but other messages at the offsets that this instance has read.
+    // the same epoch, but different messages at the offsets that this instance has read.
     const checkIncarnation = link.watchIncarnation(topic, consumer);
     const { epoch, isNew } = acquired;
     let { offset } = acquired;
-    // A new consumer reads from `start` instead of a fixed offset. A full topic may drop its oldest message before the
-    // first read, and that must not count as a missed message.
+    // A new consumer reads from `start` rather than from the oldest offset. Retention may delete the oldest message
+    // before the first read, and that must not be reported as a missed message.
     const start = isNew && from === 'start' ? from : { offset };
     const cursor = new Fetcher(this.#source, { from: start, only: null, signal }, consumer, epoch);
     try {
@@ -183,7 +183,7 @@ class Sink {
           checkIncarnation();
           offset = await this.#send(messages.splice(0, count) as Message[], epoch, offset);
         }
-        // The read skipped corrupt messages whose loss an operator accepted. Move the consumer past them.
+        // The read skipped corrupt messages that an operator has accepted as lost. Commit an offset past them.
         if (nextOffset > offset) {
           checkIncarnation();
           offset = nextOffset;
@@ -223,7 +223,7 @@ class Sink {
     return to;
   }
 
-  /** Handles a failed command. A rejection by the service counts as processed, and any other error is rethrown. */
+  /** Handles a failed command. If the service rejected it, the message counts as processed. Other errors are thrown. */
   async #onError(error: CallError, message: Message): Promise<void> {
     const { topic, consumer } = this.#consumerRef;
     const { code, outcome } = error;
@@ -269,8 +269,8 @@ class Sink {
     if (RETRY_WITH_WARNING_CODES.includes(error.code) && error.code !== this.#warnedCode) {
       this.#warnedCode = error.code;
       const details = withFields`topic=${topic} consumer=${consumer} code=${error.code}`;
-      // Replace the message of INCARNATION_CHANGED, because its advice is for loops that end, and a sink continues
-      // after a restore.
+      // Replace the message of INCARNATION_CHANGED. It tells the user to rerun the consumer, but a sink continues by
+      // itself.
       const reason = error.code === 'INCARNATION_CHANGED' ? 'the cluster was restored' : error.message;
       this.#source.link.warn(
         'SINK_INTERRUPTED',

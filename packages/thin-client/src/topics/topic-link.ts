@@ -41,26 +41,26 @@ import {
 import type { CallTransport, ClientHost } from '../session/call-transport.ts';
 import { type CallOptions, type Calls, invalid, resultOf, type SendRequestOptions } from '../session/calls.ts';
 
-/** How long a stopping client, loop or worker waits for acknowledgement of its messages, positions and results. */
+/** How long a closing client, loop or worker waits for the cluster to acknowledge its messages, commits and results. */
 const LINGER_MS = 5000;
 const DEFAULT_GRACE_MS = 5000;
 const FULL_DISK_WAIT_MS = 1000;
-/** The total bytes that a client's loops may request. It bounds the leader's memory for the client's reads. */
+/** The total bytes that all of a client's read loops may request. It bounds the leader's memory for those reads. */
 const CLIENT_READ_LENGTH = 4 * 1024 ** 2;
 const MIN_READ_LENGTH = 2048;
 const BATCHES_PER_READ = 4;
 const BATCHES_PER_PUBLISH = 4;
 /** The bytes that a publish command needs besides its records, for its fields and the name of the topic. */
 const PUBLISH_OVERHEAD_LENGTH = 1024;
-/** The retry delay for a read of messages under repair. A repair usually takes a few such delays. */
+/** The delay before retrying a read of messages that are being repaired. A repair usually takes a few retries. */
 const REPAIR_WAIT_MS = 100;
 /** The allowed clock skew: how far in the future a start time may be. */
 const FUTURE_SLACK_MS = 1000;
 
 /**
- * A position in a topic. It can be the oldest message (`start`), the end (`now`), the first message at or after a time,
- * an age by the cluster's clock, an offset, or the `checkpoint` of the previous message. An offset is valid only in the
- * current incarnation of the cluster, so store checkpoints instead.
+ * A position in a topic. It can be the oldest message (`start`), the end (`now`), the first message at or after a
+ * `Date`, an age relative to the cluster's clock, an offset, or a message's `checkpoint`, which is the position after
+ * that message. An offset is valid only in the current incarnation of the cluster, so store checkpoints instead.
  */
 export type TopicPosition =
   | 'start'
@@ -74,7 +74,7 @@ export class TopicLink {
   readonly host: ClientHost;
   readonly isStandby: boolean;
   readonly calls: Calls;
-  /** The bytes of messages that fit one request or response. */
+  /** The maximum total bytes of the messages in one batch. */
   readonly batchLength: number;
   readonly origin: InstanceOrigin;
   /** The stop function of each worker and consumer. It returns a promise if handlers are still running. */
@@ -85,7 +85,7 @@ export class TopicLink {
   readonly commands = new Map<unknown, { readonly name: string; readonly schema: Schema }>();
   isClosing = false;
   loopCount = 0;
-  /** When the last session closed, at which point the cluster released the consumers that the session held. */
+  /** The time at which the last session was lost. The cluster then released all consumers of that session. */
   sessionLostMs = Number.NEGATIVE_INFINITY;
   readonly #transport: CallTransport;
   #lastReader = 0;
@@ -110,7 +110,7 @@ export class TopicLink {
     return Math.min(BATCHES_PER_READ * this.batchLength, loopLength);
   }
 
-  /** The maximum bytes of records per publish command. Large, as a log entry costs as much as 100 KiB of data. */
+  /** The maximum record bytes per publish command. Large, because a log entry's fixed cost equals that of 100 KiB. */
   get publishLength(): number {
     const requestLength = this.#transport.maxRequestBytes();
     return requestLength === undefined
@@ -145,9 +145,9 @@ export class TopicLink {
   }
 
   /**
-   * Runs the handler for a possible poison message, after all earlier isolated runs have finished. The workers of a
-   * client share a process, so only one isolated run is allowed at a time. Otherwise a crash could not be blamed on one
-   * message. See docs/internals/typed-services.md#workers.
+   * Runs the handler for a suspected poison message, after all earlier calls of this method have finished. The workers
+   * of a client share a process, so only one such handler may run at a time. Otherwise a crash could not be blamed on
+   * one message. See docs/internals/typed-services.md#workers.
    */
   runIsolated(run: () => Promise<void>): Promise<void> {
     const ended = this.#lastIsolatedRun.then(run);
@@ -155,7 +155,7 @@ export class TopicLink {
     return ended;
   }
 
-  /** Sends a command that reports finished work. It retries DISK_FULL for as long as the callback returns true. */
+  /** Sends a command that reports finished work, such as a commit. Retries on DISK_FULL while `shouldRetry` is true. */
   async sendResult<Name extends BuiltInCommand>(
     name: Name,
     input: CallInput<Name>,
@@ -200,7 +200,7 @@ export class TopicLink {
     return resultCodecOf(name).unpack(result);
   }
 
-  /** Sends a built-in query, and silently retries while the member repairs the messages that it needs. */
+  /** Sends a built-in query. Retries silently while the member is repairing messages that the query needs. */
   async query<Name extends BuiltInQuery>(
     name: Name,
     input: CallInput<Name>,
@@ -222,7 +222,7 @@ export class TopicLink {
     return new Promise((resolve) => this.after(REPAIR_WAIT_MS, resolve));
   }
 
-  /** Resolves a time, an age or a checkpoint to an offset. This takes a query, because commands never read files. */
+  /** Resolves a time, an age or a checkpoint to an offset. This needs a query, because commands can't read files. */
   async locate(topic: string, from: StartOrAge, options?: SendRequestOptions): Promise<KnownStart> {
     return isKnownStart(from) ? from : { offset: (await this.query('aeron.locate', { topic, from }, options)).offset };
   }
@@ -287,11 +287,11 @@ export class TopicLink {
   }
 
   /**
-   * Watches for a restore while a named consumer runs. A restore moves the consumer back to an older message, and its
-   * loop must not hide that from the application.
+   * Watches for a restore while a named consumer runs. A restore can rewind the consumer's offset, and the application
+   * must be told.
    *
    * @returns a function that throws a CallError INCARNATION_CHANGED if the client has since connected to another
-   * incarnation.
+   *   incarnation.
    */
   watchIncarnation(topic: string, consumer: string): () => void {
     const initialId = this.#transport.incarnationId();
@@ -349,16 +349,18 @@ export function requireName(kind: 'topic' | 'consumer', name: string): void {
 export function boundedMs(name: string, value: Duration, minMs: number): number {
   const durationMs = typeof value === 'string' ? parseDurationMs(value) : value;
   if (!between(minMs, MAX_DURATION_MS).accepts(durationMs)) {
-    throw invalid(`expected between ${minMs} ms and 100 years, in whole ms or as ${DURATION_FORMS}: ${name}=${value}`);
+    throw invalid(
+      `expected between ${minMs} ms and 100 years, as an integer of milliseconds or as ${DURATION_FORMS}: ${name}=${value}`,
+    );
   }
   return durationMs;
 }
 
 export function parseTimeMs(name: string, value: Date): number {
-  // `instanceof Date` is avoided, because under a test runner each realm has its own Date class.
+  // Avoid `instanceof Date`, which fails in test runners that give each VM context its own Date class.
   const timeMs = (value as Date | undefined)?.getTime?.();
   if (!between(0, 2 * MAX_DURATION_MS).accepts(timeMs)) {
-    throw invalid(`expected a Date within 200 years after 1970: ${name}=${String(value)}`);
+    throw invalid(`expected a Date between the years 1970 and 2170: ${name}=${String(value)}`);
   }
   return timeMs;
 }
@@ -386,7 +388,7 @@ export function parseStart({ host }: TopicLink, name: string, value: TopicPositi
   if (COUNT.accepts(ageMs)) {
     return { ageMs };
   }
-  // `instanceof Date` is avoided, because under a test runner each realm has its own Date class.
+  // Avoid `instanceof Date`, which fails in test runners that give each VM context its own Date class.
   const timeMs = (value as Date | undefined)?.getTime?.();
   if (timeMs !== undefined && timeMs > host.epochMs() + FUTURE_SLACK_MS) {
     throw invalid(`a position cannot be in the future: ${name}=${(value as Date).toISOString()}`);

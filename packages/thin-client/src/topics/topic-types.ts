@@ -33,11 +33,11 @@ export interface TopicSettingsOptions {
   /** The minimum time for which messages are deduplicated by `id`; default 2 minutes. */
   readonly duplicateWindow?: Duration | undefined;
   /**
-   * The kind of messages that the topic accepts. It rejects others, because its readers could not decode them. Default:
-   * the encoding of the first message.
+   * The encoding that messages must have. The topic rejects other encodings, because its readers could not decode them.
+   * Default: the encoding of the first message.
    */
   readonly encoding?: TopicEncoding | undefined;
-  /** The callers that have each permission. An omitted ACL is unchanged, and null removes an ACL. */
+  /** For each permission, the callers that have it (an ACL). An omitted ACL is unchanged, and null removes an ACL. */
   readonly access?: TopicAccess | undefined;
 }
 
@@ -60,7 +60,7 @@ export interface TopicOptions<S extends Schema | undefined = undefined>
   /**
    * The caller that must own the topic. This matters because an owner can read all messages and change the ACLs.
    *
-   * Without this option, another client's topic is rejected in only two cases: you pass `access`, or this call could
+   * Without this option, opening another client's topic fails in only two cases: you pass `access`, or this call could
    * have created the topic but the other client created it first.
    */
   readonly owner?: string | undefined;
@@ -90,9 +90,9 @@ export interface ConsumeOptions<Name = never> extends LoopOptions<Name> {
   /** Where a new consumer starts; default `start`. An existing consumer continues from its stored position. */
   readonly from?: Exclude<TopicPosition, string> | 'start' | 'now' | undefined;
   /**
-   * Returns the checkpoint that you have stored with the effect of the last message, or undefined if there is none. The
-   * function is called each time that this instance acquires the consumer, and its result replaces the position stored
-   * in the cluster.
+   * Returns the checkpoint that you stored together with the result of processing the last message, or undefined if
+   * there is none. The function is called each time that this instance acquires the consumer, and its result replaces
+   * the position stored in the cluster.
    *
    * A later instance gets a higher `epoch`. To fence earlier instances, store the epoch in this function, and check it
    * in each transaction.
@@ -114,8 +114,8 @@ export interface WorkOptions {
    */
   readonly deadline?: Duration | undefined;
   /**
-   * A message that has failed this often becomes a dead letter; default 5. This option, `backoff` and `maxBackoff`
-   * apply to all workers of the consumer. The last worker that set a value wins.
+   * A message that has failed this many times becomes a dead letter; default 5. This option, `backoff` and `maxBackoff`
+   * apply to all workers of the consumer. If workers set different values, the last one wins.
    */
   readonly maxDeliveries?: number | undefined;
   /** The retry delay after the first failure; default 1 s. It doubles with each further failure, and has jitter. */
@@ -141,9 +141,9 @@ export type Only<Body, Name> = Body extends { readonly name: unknown } ? Extract
 export type WorkHandler<Body> = (message: MessageInfo & Body & Delivered) => unknown;
 
 /**
- * The calls that read a topic. Each rejects with a `CallError`. Loops wait through failovers, and end when the client
- * is closed. They throw MESSAGES_DELETED if retention has deleted their next message, and INCARNATION_CHANGED after a
- * restore.
+ * The methods that read a topic. They fail with a `CallError`. Read loops continue across failovers, and end when the
+ * client is closed. They throw MESSAGES_DELETED if retention has deleted their next message, and INCARNATION_CHANGED
+ * after a restore.
  */
 export interface ReadableTopic<Body> {
   readonly name: string;
@@ -179,7 +179,7 @@ export interface ReadableTopic<Body> {
   consumers(options?: CallOptions): Promise<ConsumerInfo[]>;
 }
 
-/** The calls for named consumers. */
+/** The methods for named consumers, whose offsets the cluster stores. */
 export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
   /**
    * Yields the messages in order, to the consumer's one active instance. Other instances wait, and one of them takes
@@ -212,8 +212,8 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
   /**
    * Moves a consumer to another position in the topic. Its running instances continue from there.
    *
-   * @throws CallError INVALID_INPUT if its application stores its own checkpoint, which would override the move. Stop
-   * that application, delete the checkpoint, and then pass `force`.
+   * @throws CallError INVALID_INPUT if the consuming application stores its own checkpoint, which would override the
+   *   reset. Stop that application, delete the checkpoint, and then pass `force`.
    */
   resetConsumer(
     consumer: string,
@@ -221,15 +221,15 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
     options?: CallOptions & { readonly force?: boolean | undefined },
   ): Promise<ConsumerProgress>;
   /**
-   * Deletes a consumer, but keeps its dead letters. Its loops fail.
+   * Deletes a consumer, but keeps its dead letters. Its running `consume` loops fail.
    *
    * @returns whether the consumer existed.
    * @throws CallError UNKNOWN_TOPIC, FORBIDDEN, or a code that any call can have, such as TIMEOUT or CLOSED.
    */
   dropConsumer(consumer: string, options?: CallOptions): Promise<boolean>;
   /**
-   * The topic with the dead letters of a shared consumer. Each has the headers `aeron-offset`, `aeron-time-ms`,
-   * `aeron-deliveries`, `aeron-reason` and `aeron-error`.
+   * The topic with the dead letters of a shared consumer. Each dead letter has the headers `aeron-offset`,
+   * `aeron-time-ms`, `aeron-deliveries`, `aeron-reason` and `aeron-error`.
    */
   deadLetters(consumer: string): DeadLetterTopic<Body extends Contents<Bytes> ? Body : DeadLetter<Body>>;
   /**
@@ -276,18 +276,18 @@ export interface Topic<Output = Bytes, Input = Uint8Array | string>
     ManagedTopic {
   /**
    * Appends a message. When the call resolves, the message is durable on a majority of members. It is stored exactly
-   * once, and after the earlier messages of this client. Calls that are made together share a batch.
+   * once, and after the earlier messages of this client. Concurrent calls are batched.
    *
    * @throws CallError. If its `outcome` is `unknown`, publish the message again with the same `id`.
    */
   publish(value: Input, options?: PublishOptions): Promise<Published>;
   /**
    * Calls a command of this client's service with the value of each message, in order, and exactly once:
-   * `orders.sink('intake', client.place)`. One instance is active, and the others wait. It continues through failovers
-   * and restores, and resolves when the signal has fired or the client is closed.
+   * `orders.sink('intake', client.place)`. One instance is active, and the others wait. The sink continues across
+   * failovers and restores. The promise resolves when the signal has fired or the client is closed.
    *
    * @throws CallError if the command can't run for a message, whose offset is then in `data`. The consumer does not
-   * advance past that message.
+   *   advance past that message.
    */
   sink(consumer: string, command: (input: Output) => Promise<unknown>, options?: SinkOptions<Output>): Promise<void>;
 }
@@ -302,8 +302,8 @@ export type WorkMessage<Value = Bytes> = MessageInfo & Contents<Value> & Deliver
 export interface TopicCalls {
   /**
    * Opens a topic, and creates it if it does not exist. Each setting in the options is applied, unless an operator has
-   * configured that setting, or another application has asked to retain more. If a setting is not applied, the client's
-   * `errorHandler` gets a warning.
+   * configured that setting, or another application has requested more retention. If a setting is not applied, the
+   * client's `errorHandler` gets a warning.
    *
    * @throws CallError UNKNOWN_TOPIC; FORBIDDEN.
    */

@@ -58,8 +58,8 @@ const oneByOne = (messages: MessageInfo[]): MessageInfo[] => messages;
 const asOneBatch = (messages: MessageInfo[]): MessageInfo[][] => (messages.length === 0 ? [] : [messages]);
 
 /**
- * Implements all calls for every kind of topic. The public types expose only the calls that fit a topic, and the
- * service rejects the others.
+ * Implements the methods of all kinds of topics. The public types expose only the methods that apply to each kind, and
+ * the service rejects the others.
  */
 class TopicHandle {
   readonly name: string;
@@ -68,7 +68,7 @@ class TopicHandle {
   readonly #contents: Schema | undefined | Map<string, unknown>;
   readonly #producerOf: (topic: string) => Producer;
 
-  /** @param contents the schema of the values, or the declared events. */
+  /** @param contents the schema of the topic's values or, for the events topic, the service's declared events. */
   constructor(
     link: TopicLink,
     name: string,
@@ -286,7 +286,7 @@ function newConsumerStart(link: TopicLink, from: TopicPosition = 'start') {
   return start;
 }
 
-/** Throws FORBIDDEN if the topic has an unexpected owner, who could have squatted the name to read the messages. */
+/** Throws FORBIDDEN if the topic has an unexpected owner, who may have created it first to read its messages. */
 export function requireOwner({ info, ownership }: OpenedTopic, { owner, create, access }: TopicOptions): void {
   const mustOwn = access !== undefined || (create && ownership === 'contested');
   if (owner === undefined ? mustOwn && ownership !== 'trusted' : owner !== info.owner) {
@@ -320,7 +320,7 @@ export function topicProperties(link: TopicLink, events: ReadonlyMap<string, unk
     const { encoding = schema !== undefined && PLAIN_NAME.accepts(name) ? 'values' : null } = options;
     const settings = parseTopicSettings({ ...options, encoding: encoding ?? undefined });
     const opened = await link.query('aeron.topic', { topic: name }, { signal, timeoutMs }).catch((error) => {
-      // Only the cluster creates the topics for events and dead letters.
+      // Clients can create only ordinary topics. The cluster creates the topics for events and dead letters.
       if (!(create && PLAIN_NAME.accepts(name) && hasCode(error, 'UNKNOWN_TOPIC'))) {
         throw error;
       }

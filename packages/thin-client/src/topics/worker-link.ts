@@ -4,8 +4,8 @@
  * grants a credit, which states how many more messages the worker can accept. The messages themselves arrive through a
  * query.
  *
- * A take is sent without waiting for the response to the previous take. The reason is that handlers that block the
- * event loop delay that response, but the leases must still be renewed between two such handlers. See
+ * A take is sent without waiting for the response to the previous take. Handlers that block the event loop delay that
+ * response, and the leases must still be renewed between two such handlers. See
  * docs/internals/typed-services.md#workers.
  */
 
@@ -26,9 +26,11 @@ import type { InFlightMessage } from './delivery.ts';
 import { type Source, untilAborted } from './reading.ts';
 
 const NO_TIMEOUT = Number.POSITIVE_INFINITY;
-/** How much a lease outlasts the deadline, so that the worker can report a missed deadline before the lease expires. */
+/**
+ * A lease lasts this much longer than the handler's deadline, so that the worker can report a missed deadline first.
+ */
 export const LEASE_SLACK_MS = 1000;
-/** Upper bounds for encoded lengths in a report: of a message id, and of any other entry without its error message. */
+/** The maximum encoded length in a worker's report of a message id, and of any other entry without its error text. */
 const ID_LENGTH = 9;
 const ENTRY_LENGTH = 72;
 const MIN_LEASE_LENGTH = 2048;
@@ -47,7 +49,7 @@ export interface WorkerListener {
   onLeased(leased: Leased): void;
   /** Called when `aeron.take` is acknowledged. All unexpired leases now last until `endMs`. */
   onRenewed(endMs: number): void;
-  /** Called when a call gets its response. */
+  /** Called when a command of the worker has completed. */
   onProgress(): void;
   onFailure(error: unknown): void;
 }
@@ -83,7 +85,7 @@ export class WorkerLink {
   #isOpen = false;
   #lastReceivedLease = 0;
   #reader: number | undefined;
-  /** The maximum lease size to request. It is lowered when a lease does not fit into the leader's response. */
+  /** The maximum bytes per lease to request. It is lowered when a lease does not fit into the leader's response. */
   #maxBytes = NO_TIMEOUT;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
@@ -155,7 +157,9 @@ export class WorkerLink {
     }
   }
 
-  /** Stops receiving leases. The next `aeron.take` releases any lease that is still in flight to this worker. */
+  /**
+   * Stops receiving leases. The next `aeron.take` releases any lease that this worker was given but has not received.
+   */
   stop(): void {
     if (!this.#stopController.signal.aborted) {
       this.#stopController.abort();

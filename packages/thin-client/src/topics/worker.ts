@@ -23,17 +23,16 @@ import { boundedMs, hasCode } from './topic-link.ts';
 import { LEASE_SLACK_MS, type Membership, WorkerLink, type WorkerListener } from './worker-link.ts';
 
 const NO_TIMEOUT = Number.POSITIVE_INFINITY;
-/** A worker prefetches one round trip's worth of messages. This value caps the round-trip time that it assumes. */
+/** A worker prefetches as many messages as it handles in one round trip. It assumes at most this round-trip time. */
 const MAX_PREFETCH_MS = 20;
 /**
- * How long a message may stay queued before it is released. The limit is the shorter of this time and a quarter of the
- * deadline.
+ * A queued message is returned to the cluster after this time, or after a quarter of the deadline if that is shorter.
  */
 const MAX_QUEUED_MS = 1000;
 /** The maximum time for which a busy worker batches results before it reports them. */
 const REPORT_MS = 20;
 const MAX_PENDING_COUNT = 2;
-/** A timer that is this late shows that the event loop was blocked, perhaps by the handler of another message. */
+/** A timer that fires this late shows that the event loop was blocked, perhaps by the handler of another message. */
 const BLOCKED_MS = 250;
 /** The weight of the latest handler call in the moving average of handler durations. */
 const SMOOTHING_FACTOR = 0.1;
@@ -73,7 +72,7 @@ export class Worker implements WorkerListener, DeliveryHost {
    */
   #queuedCount = 0;
   readonly #possiblePoisons = new Set<InFlightMessage>();
-  /** The handlers that have returned a promise, and are not overdue. */
+  /** The messages whose handlers have returned a promise that is still pending, and are not past their deadline. */
   readonly #runningMessages = new Set<InFlightMessage>();
   /** The number of concurrency slots that are reserved for a possible poison message. */
   #reservedCount = 0;
@@ -240,7 +239,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     const { state } = inFlight;
     const sentMs = state === 'running' ? await this.#extend(inFlight, durationMs, false) : undefined;
     if (state === 'running' && inFlight.state === 'ended') {
-      return; // the handler already finished, so it needs no more time, and an error might go unhandled
+      return; // the handler has finished, so it needs no extension, and an error thrown here might go unhandled
     }
     if (sentMs === undefined || inFlight.state === 'overdue') {
       this.#loseLease(inFlight);
@@ -256,7 +255,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       this.#possiblePoisons.forEach((inFlight) => void this.#calls.release(inFlight));
       this.#possiblePoisons.clear();
     } else if (this.#startMore()) {
-      this.onProgress(); // schedules another step, by which time an `async` handler that awaits nothing has finished
+      this.onProgress(); // run another step later, so that an `async` handler that awaits nothing has finished by then
       return;
     }
     const { link } = this.#source;
@@ -301,8 +300,8 @@ export class Worker implements WorkerListener, DeliveryHost {
       if (this.#isStopping) {
         return true;
       }
-      // The next handler may block the event loop. So first send the results that are due, and renew the leases if
-      // needed.
+      // The next handler may block the event loop. So first send results that have waited long enough, and renew
+      // leases.
       const isDue = nowMs >= this.#batchStartMs + REPORT_MS && calls.hasReport;
       if (isDue || nowMs >= calls.renewedMs + LEASE_SLACK_MS / 2) {
         this.#report();
@@ -383,8 +382,8 @@ export class Worker implements WorkerListener, DeliveryHost {
   }
 
   /**
-   * Records a handler's result and returns the current time. A late success counts, but a late failure is ignored,
-   * because the missed deadline was already reported.
+   * Records a handler's result and returns the current time. A success after the deadline counts. A failure after the
+   * deadline is ignored, because the missed deadline was already reported.
    */
   #recordResult(inFlight: InFlightMessage, startMs: number): number {
     const { choice, nextWithKey: follower, outputs } = inFlight;
@@ -418,7 +417,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       throw error;
     }
     // INVALID_INPUT and SESSION_LOST would recur at each attempt, so they count as failures of the message. Other
-    // errors don't count, because they stop once an operator frees space or corrects the permissions.
+    // errors don't count, because they disappear once an operator frees space or corrects the permissions.
     const isMessageFault = hasCode(error, 'INVALID_INPUT') || hasCode(error, 'SESSION_LOST');
     this.#fail(inFlight, isMessageFault ? 'failed' : 'rejected', error, null);
   }
@@ -431,7 +430,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     const { link } = this.#source;
     const { concurrency, deadlineMs } = this.#params;
     const isQueued = (): boolean => this.#possiblePoisons.has(inFlight);
-    // The last attempt runs in isolation, so that a crash caused by another message can't make this one a dead letter.
+    // The last attempt runs alone. Otherwise a crash caused by another message could make this one a dead letter.
     this.#reservedCount = inFlight.isLast ? NO_TIMEOUT : 1;
     await this.#until(() => !isQueued() || this.#runningMessages.size < (inFlight.isLast ? 1 : concurrency));
     const sentMs = isQueued() ? await this.#extend(inFlight, deadlineMs, true) : undefined;
@@ -507,7 +506,7 @@ export class Worker implements WorkerListener, DeliveryHost {
       const { arrivedMs } = inFlight.batch;
       if (arrivedMs <= limitMs) {
         this.#release(inFlight);
-        this.#handlerMs = NO_TIMEOUT; // the handlers have become slow, so discard the estimate
+        this.#handlerMs = NO_TIMEOUT; // the handlers have become slow, so discard their average duration
         return false;
       }
       oldestMs = Math.min(oldestMs, arrivedMs);
@@ -545,7 +544,7 @@ export class Worker implements WorkerListener, DeliveryHost {
     }
   }
 
-  /** Abandons a message whose handler still runs. This frees the handler's concurrency slot, and fires its signal. */
+  /** Abandons a message whose handler still runs. This frees the handler's concurrency slot, and aborts its signal. */
   #abandon(inFlight: InFlightMessage, reason: string): CallError {
     const error = this.#lostError(inFlight, reason);
     this.#runningMessages.delete(inFlight);

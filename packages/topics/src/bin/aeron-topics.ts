@@ -121,7 +121,9 @@ async function runOnBackup({ resolve, signal, sources, has }: Context, name: str
   );
 }
 
-/** Turns INVALID_INPUT into a usage error, because only the client validates some command-line options. */
+/**
+ * Reports INVALID_INPUT as a usage error, because some command-line options are validated only by the client library.
+ */
 function asUsageError(error: unknown): never {
   throw error instanceof CallError && error.code === 'INVALID_INPUT'
     ? new ConfigurationError(error.message, { cause: error })
@@ -156,7 +158,7 @@ async function runServer(
   return undefined;
 }
 
-/** Reads the token from a file or the environment. It is never an argument, because other users could see that. */
+/** Reads the token from a file or the environment. It is never a command-line argument, which other users can see. */
 function tokenOf({ tokenFile }: ToolSettings): TokenSource | undefined {
   if (tokenFile === undefined) {
     return process.env['AERON_TOKEN'] || undefined;
@@ -182,12 +184,12 @@ async function runClient({ resolve, signal, sources, has }: Context, name: strin
   if (url !== undefined && (members !== undefined || standby)) {
     const details = `--url=${url} --members=${members ?? ''} --standby=${standby}`;
     throw new ConfigurationError(
-      `specify either a URL or members, not both (environment variables count too): ${details}`,
+      `specify either a URL or members, not both (also check the environment variables): ${details}`,
     );
   }
   if (standby && members?.length !== 1) {
     throw new ConfigurationError(
-      `with --standby, --members must name exactly one address, that of the standby: --members=${members ?? ''}`,
+      `with --standby, --members must contain only the address of the standby: --members=${members ?? ''}`,
     );
   }
   const wait = { signal, connectTimeoutMs: timeoutMs };

@@ -38,22 +38,22 @@ export type StandbyTopicClient = StandbyTopicCalls & Connection;
 
 /** A member of a topic server that this process runs. */
 export interface TopicServer extends Omit<ServedMember<Shape>, 'connect'> {
-  /** Connects a client through the media driver of this member. @throws as the function `connect`. */
+  /** Connects a client through the media driver of this member. @throws the same errors as the function `connect`. */
   connect(options?: ConnectOptions): Promise<TopicClient>;
 }
 
 /** The options of {@link serve}. */
 export interface TopicServerOptions extends Omit<ServeOptions, 'directory'> {
-  /** The member's data directory, which must not be shared; default `aeron-topics-data`. */
+  /** The member's data directory, which no other member may use; default `aeron-topics-data`. */
   readonly directory?: string | undefined;
 }
 
 /**
  * Runs one member of a topic server in this process. Without options, it is the only member, at `localhost:9000`.
  *
- *     await serve({ self: 'a:9000', members: ['a:9000', 'b:9000', 'c:9000'] });
+ * await serve({ self: 'a:9000', members: ['a:9000', 'b:9000', 'c:9000'] });
  *
- * @throws what `serve` of `@aeron/typed` throws.
+ * @throws the same errors as `serve` in `@aeron/typed`.
  */
 export function serve({ directory = DEFAULT_DIRECTORY, ...options }: TopicServerOptions = {}): Promise<TopicServer> {
   return serveService(topicService, { directory, ...options });
@@ -65,14 +65,14 @@ export function serve({ directory = DEFAULT_DIRECTORY, ...options }: TopicServer
  *     await using client = await connect({ url: 'http://localhost:9080' });
  */
 export function connect(options: UrlConnectOptions): Promise<TopicServerCalls>;
-/** Connects to a standby. A standby serves reads, but no named consumers. */
+/** Connects to a standby. A standby serves reads, but does not support named consumers. */
 export function connect(options: StandbyConnectOptions): Promise<StandbyTopicClient>;
 /**
- * Connects to a topic server. Without options, that is the one at `localhost:9000`.
+ * Connects to a topic server, by default at `localhost:9000`.
  *
- *     await using client = await connect({ members: ['a:9000', 'b:9000', 'c:9000'] });
+ * await using client = await connect({ members: ['a:9000', 'b:9000', 'c:9000'] });
  *
- * @throws what `connect` of `@aeron/typed` throws.
+ * @throws the same errors as `connect` in `@aeron/typed`.
  */
 export function connect(options?: ConnectOptions): Promise<TopicClient>;
 export function connect(options?: ConnectOptions): Promise<unknown> {

@@ -84,14 +84,14 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
   'verify-backup': {
     group: GROUP,
     usage: '<backup-dir>',
-    doc: 'Reads all restore points, or one, and reports the corrupt ones.',
+    doc: 'Verifies all restore points, or only the one given by --point, and reports any corruption.',
     options: ['pointId'],
     run: ({ settings, ...call }, path) => runTool(path, { ...call, pointId: settings.pointId }, 'verify-backup'),
   },
   repair: {
     group: GROUP,
     usage: '<backup-dir>',
-    doc: "Repairs corrupt messages in a member's --directory, even while it runs. Other members then copy the repaired messages from that member.",
+    doc: "Repairs corrupt messages in a member's --directory from the backup, even while the member runs. Other members then copy the repaired messages from that member.",
     options: ['directory'],
     run: ({ settings: { directory = DEFAULT_DIRECTORY }, ...call }, path) =>
       runTool(`${directory}/cluster`, call, 'repair', path),
@@ -99,7 +99,7 @@ export const BACKUP_COMMANDS: Readonly<Record<string, BackupCommand>> = {
   restore: {
     group: GROUP,
     usage: '<backup-dir>',
-    doc: "Restores a backup into a member's empty --directory. --members lists all members of the restored cluster; by default, the members stored in the backup.",
+    doc: "Restores a backup into a member's empty --directory. --members lists all members of the restored cluster. It defaults to the members stored in the backup.",
     options: ['directory', 'members', 'pointId', 'to'],
     run({ settings, ...call }, path) {
       const { directory = DEFAULT_DIRECTORY, members = [], pointId, to } = settings;

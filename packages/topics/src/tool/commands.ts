@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The commands of aeron-topics that are clients of a server. */
+/** The commands of aeron-topics that connect to a running topic server. */
 
 import { ConfigurationError } from '@aeron/core';
 import { type CommandInfo, formatHumanSize, withFields } from '@aeron/core/internal';
@@ -44,7 +44,7 @@ const TOPIC_OPTIONS: readonly OptionName[] = [
 
 export interface ToolCall {
   readonly client: TopicServerCalls;
-  /** Connects to another server, with the same keys. */
+  /** Connects to another server, with the same security keys. */
   readonly connectTo: (members: readonly string[]) => Promise<TopicServerCalls>;
   readonly settings: ToolSettings;
   readonly isJson: boolean;
@@ -75,7 +75,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   create: {
     group: 'Topics',
     usage: '<topic>',
-    doc: 'Creates a topic, unless it exists with these settings.',
+    doc: 'Creates a topic. If the topic already exists, fails only if its settings differ.',
     options: TOPIC_OPTIONS,
     run: create,
   },
@@ -128,7 +128,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   copy: {
     group: 'Messages',
     usage: '<source-members> <topic> [new-name]',
-    doc: "Copies a topic's messages from another server, such as one restored from a backup. The source may be a gateway URL, for which the same token is used. A second run resumes where the first stopped.",
+    doc: "Copies a topic's messages from another server, such as one restored from a backup. The source may be a gateway URL, for which the same token is used. If you run the command again, it resumes where it stopped.",
     async run(call, sourceMembers, name, newName = name) {
       await using source = await call.connectTo(sourceMembers.split(','));
       if (name === newName && getIncarnationId(source) === getIncarnationId(call.client)) {
@@ -151,13 +151,13 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   why: {
     group: 'Consumers',
     usage: '[topic] [consumer]',
-    doc: 'Shows why consumers are stuck: their instances, and their oldest messages with attempts and errors.',
+    doc: 'Shows why consumers are stuck. Lists their instances, and their oldest messages with attempt counts and errors.',
     run: why,
   },
   retry: {
     group: 'Consumers',
     usage: '<topic> <consumer> [offset]',
-    doc: 'Delivers one delayed message, or all messages that are waiting for a retry, immediately.',
+    doc: 'Immediately delivers the delayed message at the given offset, or else all messages that are waiting for a retry.',
     async run(call, topic, consumer, text?: string) {
       const cursor = text === undefined ? {} : parseOffset(text);
       const count = await call.client.admin.retryNow(topic, consumer, { ...cursor, signal: call.signal });
@@ -298,7 +298,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
       const { topicCount, consumerCount, grantCount } = removed;
       if (topicCount + consumerCount + grantCount === 0) {
         call.warn(
-          `the caller had no topic, consumer or grant: caller=${caller}. Compare the name with aeron-topics callers`,
+          `the caller had no topic, consumer or grant: caller=${caller}. Check the name in the output of aeron-topics callers`,
         );
       }
       await show(call, [{ caller, newOwner, ...removed }], () => [
@@ -312,7 +312,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
 async function consumersOf(call: ToolCall, name: string | undefined): Promise<ConsumerInfo[]> {
   const { client, signal } = call;
   const names = name === undefined ? (await client.topics({ signal })).map((each) => each.name) : [name];
-  // The list also has topics that this client may publish to but not read. Those are skipped with a warning.
+  // The topic list also includes topics that this client may publish to but not read. Skip those with a warning.
   const listConsumers = async (each: string) =>
     (await open(call, each)).consumers({ signal }).catch((error) => {
       if (name !== undefined || error.code !== 'FORBIDDEN') {
@@ -366,7 +366,7 @@ async function create(call: ToolCall, name: string): Promise<void> {
       withFields`the topic already exists with different settings: ${details}. Use aeron-topics configure`,
     );
   }
-  // `configure` marks the settings as set by an operator. Ignore FORBIDDEN, because the values already match.
+  // Call `configure` only to mark the settings as set by an operator. Ignore FORBIDDEN: the values already match.
   if (Object.keys(requested).length > 0) {
     await topic.configure(settings, { signal }).catch((error) => error.code === 'FORBIDDEN' || Promise.reject(error));
   }
@@ -374,8 +374,8 @@ async function create(call: ToolCall, name: string): Promise<void> {
 }
 
 /**
- * Shows a topic's settings, and warns if a single publisher would reach its disk quota before `maxBytes`. Unowned
- * topics get no warning: they indicate a cluster without security keys, which has no default quota.
+ * Shows a topic's settings, and warns if a single publisher would reach its disk quota before `maxBytes`. A topic
+ * without an owner gets no warning, because its cluster has no security keys and therefore no default quota.
  */
 async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
   await show(call, [info], topicTable);
@@ -498,7 +498,7 @@ function parseJson(text: string, line: number): never {
     return JSON.parse(text) as never;
   } catch (cause) {
     throw new ConfigurationError(
-      withFields`with --typed, and for a topic with the values encoding, each value must be JSON: line=${line}: ${(cause as Error).message}`,
+      withFields`each value must be JSON if --typed is set or the encoding of the topic is "values": line=${line}: ${(cause as Error).message}`,
       {
         cause,
       },

@@ -42,7 +42,8 @@ export async function copyTopic(copy: TopicCopy): Promise<number> {
   const from = (await lastId(target, prefix, signal))?.slice(prefix.length) ?? 'start';
   let count = 0;
   for await (const messages of source.readBatches({ from, end: { offset: nextOffset }, signal })) {
-    // Drop the source's message ids: an id may occur twice, days apart, and the target would deduplicate it.
+    // Drop the original message ids. The source may contain an id twice, days apart, which the target would
+    // deduplicate.
     const recordOf = (index: number, id?: string) =>
       encodeRecord({ ...(messages[index]?.value as DecodedRecord), id, atMs: messages[index]?.dueMs });
     const records = messages.map((_, index) => recordOf(index));

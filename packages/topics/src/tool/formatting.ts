@@ -28,7 +28,7 @@ const REDRIVEN_PREFIX = 'dead:';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Parses `all` or a comma-separated list of permissions. @throws ConfigurationError. */
+/** Parses a topic position in one of the forms that `POSITIONS` lists. @throws ConfigurationError. */
 export function parsePosition(text: string): TopicPosition {
   if (text === 'start' || text === 'now' || /^\d+-[\da-f]+$/.test(text)) {
     return text;
@@ -47,7 +47,7 @@ export function parsePosition(text: string): TopicPosition {
   return new Date(Math.max(0, timeMs));
 }
 
-/** Parses `all` or a comma-separated list of permissions. @throws ConfigurationError. */
+/** Parses a non-negative integer. `name` is used in the error message. @throws ConfigurationError. */
 export function parseCount(name: string, text: string): number {
   if (!/^\d+$/.test(text)) {
     throw new ConfigurationError(`expected an integer: ${name}=${text}`);
@@ -177,7 +177,7 @@ export function inspectionLines(consumer: ConsumerInfo, inspection: Inspection |
   const { topic, name, lagMessages, lagMs } = consumer;
   const isLeasedToLostWorker = instances.some(({ isConnected, inFlightCount }) => !isConnected && inFlightCount !== 0);
   const state = isLeasedToLostWorker
-    ? 'a disconnected worker holds messages until their deadline, or until you evict that worker'
+    ? 'a disconnected worker holds messages until their lease expires, or until you evict that worker'
     : formatConsumerState(consumer);
   const tableOf = (heading: readonly string[], rows: readonly (readonly unknown[])[]): string[] =>
     rows.length === 0 ? [] : alignColumns([heading, ...rows]).map((line) => `  ${line}`);

@@ -27,7 +27,10 @@ export const gatewaySettings = settingsTable({
   ),
   gatewayIssuer: text(gatewayRow('.issuer', "The iss claim that the identity provider's tokens must have.")),
   gatewayAudience: text(
-    gatewayRow('.audience', "The aud claim (or else client_id or azp) that the identity provider's tokens must have."),
+    gatewayRow(
+      '.audience',
+      "The value that the identity provider's tokens must have in their aud claim, or else in client_id or azp.",
+    ),
   ),
   gatewayClaim: text(gatewayRow('.claim', 'The claim that identifies the user. Default: sub.')),
   gatewayRevokedFile: text(
@@ -58,7 +61,7 @@ export const GATEWAY_OPTIONS: Readonly<Record<Name, string>> = {
 
 export const GATEWAY_OPTION_NAMES = Object.keys(GATEWAY_OPTIONS) as readonly Name[];
 
-/** Builds the gateway options. @throws ConfigurationError if an option is given without one that it requires. */
+/** Builds the gateway options. @throws ConfigurationError if a given option requires another one that is missing. */
 export function gatewayOf(settings: GatewaySettings): ServeOptions['gateway'] {
   const { gateway, gatewayCert, gatewayKey, gatewayJwks, gatewayIssuer, gatewayAudience, gatewayClaim } = settings;
   if (gateway === 'off') {

@@ -10,7 +10,7 @@ const { acceptedIncarnation, droppedIncarnation } = clusterToolSettings.rows;
 
 const callers = (action: string) =>
   text({
-    doc: `Comma-separated names of the keys that may ${action}. "*" is every key, and "default" removes the list.`,
+    doc: `Comma-separated names of the keys that may ${action}. "*" means every key, and "default" removes the list.`,
   });
 
 export const toolSettings = settingsTable({
@@ -31,7 +31,7 @@ export const toolSettings = settingsTable({
   allowInsecureToken: boolean({
     property: 'aeron.topics.allow.insecure.token',
     default: false,
-    doc: 'Sends the token to another machine even without TLS, so that anyone on the network path can read it.',
+    doc: 'Allows sending the token to another machine without TLS. Anyone on the network path can then read it.',
   }),
   self: text({
     property: 'aeron.topics.self',
@@ -68,7 +68,7 @@ export const toolSettings = settingsTable({
   allowShare: callers("also use, reset and drop other callers' consumers"),
   allowManage: callers('change and delete the topic'),
   from: text({ doc: 'The position at which tail starts. Default: the last 10 messages.' }),
-  end: text({ doc: 'The position at which tail stops, such as now. Default: it follows the topic.' }),
+  end: text({ doc: 'The position at which tail stops, such as now. Default: keep waiting for new messages.' }),
   key: text({ doc: 'The key of the messages.' }),
   id: text({ doc: 'The message id, used for deduplication.' }),
   typed: boolean({
@@ -76,11 +76,11 @@ export const toolSettings = settingsTable({
     doc: "Parses each value as JSON and publishes it for consumers with a schema. Implied if the topic's encoding is values.",
   }),
   newOwner: text({
-    doc: "The caller that takes over the removed caller's topics and consumers, instead of their being deleted.",
+    doc: "Transfers the removed caller's topics and consumers to this caller instead of deleting them.",
   }),
   force: boolean({
     default: false,
-    doc: 'Overrides a safety check. remove-caller: deletes topics that other callers use. accept-loss: accepts the loss of messages that an offline member may still have. reset: resets a consumer whose own checkpoint you have deleted.',
+    doc: 'Overrides a safety check. remove-caller: deletes topics that other callers use. accept-loss: accepts the loss of messages that an offline member may still have. reset: resets a consumer whose application stores the checkpoint, after you have deleted that checkpoint.',
   }),
   catchupEndpoint,
   follow,

@@ -40,7 +40,7 @@ void serveServerThread<GatewayData, never>(nodeThreadContext(), async ({ data, o
   return { server: { closed, close, closeNow: () => undefined }, info: listener.url };
 });
 
-/** Connects the gateway to the cluster through its member's media driver, and thus with the member's security key. */
+/** Connects the gateway to the cluster through the local member's media driver, and so with that member's key. */
 async function connectAsMember(
   { sources, encodedCredentials }: GatewayData,
   onError: ErrorHandler,

@@ -13,9 +13,9 @@ import {
   type StandbyCalls,
 } from '@aeron/thin-client/internal';
 
-/** The extra field of a client that is connected through an Aeron session. */
+/** The additional field that a client has if it is connected directly over Aeron, and not through a gateway. */
 export interface SessionHolder {
-  /** The connection, for its events such as `leaderChanged`, and for membership changes. */
+  /** The underlying cluster connection. Use it for events such as `leaderChanged`, and for membership changes. */
   readonly cluster: ClusterClient;
 }
 
@@ -33,7 +33,7 @@ export interface ClientParams {
   readonly nowMs: () => number;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
-  /** The maximum bytes of messages in one request or response. This length must fit the channels. */
+  /** The maximum bytes of messages in one request or response. It must fit the channels' maximum message length. */
   readonly batchLength: number;
   /** Options for logging outages. If absent, outages are not logged. */
   readonly outages?: OutageOptions;

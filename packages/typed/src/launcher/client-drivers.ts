@@ -17,7 +17,7 @@ interface DriverRequirements {
   readonly logger?: Logger | undefined;
 }
 
-/** One client's use of a driver. */
+/** One client's reference to a shared media driver. */
 export interface DriverLease {
   readonly driver: MediaDriver;
   /** Closes the driver if no other client uses it. Idempotent. */
@@ -102,7 +102,7 @@ async function launch(options: DriverRequirements): Promise<MediaDriver> {
   const platform = nodePlatform();
   const { host, files } = platform;
   const sockets = await socketDefaults(platform, [properties, host.environment, { egressChannel }]);
-  // The directory is random, and not the one that AERON_DIR names, because another driver may be using that one.
+  // Use a random directory, because another driver may be using the directory in AERON_DIR.
   const aeronDirectoryName = randomAeronDirectory(host);
   const termLength = typedTermDefaults(allowedSpace(files, aeronDirectoryName))['aeron.term.buffer.length'];
   // Load the driver lazily, because a member's service thread never needs it.

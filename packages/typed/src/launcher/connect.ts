@@ -50,7 +50,7 @@ export interface KeyFileOptions {
   readonly securityPeersFile?: string | undefined;
 }
 
-/** The options of {@link connect}. It also takes those of a `ClusterClient`. */
+/** The options of {@link connect}. They include the options of a `ClusterClient`. */
 export type ConnectOptions = Omit<ClusterConnectOptions, 'correlationIdOf' | 'readFromStandby'> &
   OutageOptions &
   KeyFileOptions & {
@@ -77,9 +77,9 @@ export type StandbyConnectOptions = Omit<ConnectOptions, 'members' | 'ingressEnd
  */
 export function connect<S extends Shape>(service: Definition<S>, options: UrlConnectOptions): Promise<ServiceCalls<S>>;
 /**
- * Connects to a standby of a typed service, for queries and events. Each response reports its maximum age.
+ * Connects to a standby of a typed service, for queries and events. Each response reports how stale it can be at most.
  *
- *     await using reader = await connect(ledger, { standby: 'd:9000' });
+ * await using reader = await connect(ledger, { standby: 'd:9000' });
  *
  * @throws AeronError CLUSTER_NOT_STANDBY if that member votes; otherwise as without `standby`.
  */
@@ -175,7 +175,7 @@ function explainTimeout(error: unknown, { config }: MediaDriver, members: readon
   const keyAdvice =
     config.securityKeyFile === undefined
       ? 'This client has no key, so members that use keys ignore its requests'
-      : `Also check that their peers file lists the key ${config.securityKeyFile}, and that this key names their cluster`;
+      : `Also check that their peers file lists the key ${config.securityKeyFile}, and that this key was generated for their cluster`;
   const text = withFields`no response from any member: members=${members}. Check that they are running at these addresses. ${keyAdvice}.`;
   return new AeronError('TIMEOUT', withFields`${text}\nDetails: ${error.message}`, { cause: error });
 }
@@ -203,7 +203,7 @@ async function awaitRoute(endpoints: readonly string[], timeoutMs: number, signa
   }
 }
 
-/** Finds this machine's source address for the members, by connecting a UDP socket without sending anything. */
+/** Finds the local IP address from which this machine reaches the members. Connects UDP sockets, but sends nothing. */
 async function ownAddress(endpoints: readonly string[]): Promise<string | NodeJS.ErrnoException> {
   const results = await Promise.allSettled(endpoints.map(sourceAddress));
   const lookup = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));

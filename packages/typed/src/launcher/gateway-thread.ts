@@ -55,7 +55,10 @@ export function memberGatewayConfig(
   });
 }
 
-/** Starts the gateway's thread, and restarts it on failure. @throws ConfigurationError if it can't listen at first. */
+/**
+ * Starts the gateway's thread, and restarts it on failure. @throws ConfigurationError if the gateway can't listen on
+ * its port at the first start.
+ */
 export async function startGateway(
   data: GatewayData,
   rules: Rules,

@@ -11,7 +11,7 @@ import { AeronError, isAeronError } from '@aeron/core';
 import { type CallErrorCode, errorMessageOf } from '@aeron/service-protocol/internal';
 import type { RelayHost, Upstream, UpstreamListener } from '../gateway/relay/relay-dependencies.ts';
 
-/** A type-checked copy of `RelayCode`. Importing it would load all cluster codecs even in an unused gateway. */
+/** A type-checked copy of the codec's enum. Importing the enum would load all cluster codecs, even if unused. */
 const RelayCode: typeof CodecRelayCode = { OPENED: 0, REJECTED: 1, FULL: 2, CLOSED: 3, HELD: 4, RELEASED: 5 };
 const RETRY_DELAY_MS = 1000;
 const NO_LEADER = 'no response from a leader. A majority of the members must be running and able to reach each other';
@@ -96,7 +96,7 @@ export class GatewayUpstream implements Upstream {
       this.#cause = message;
     });
     client.on('connectError', (error) => this.#onFailure(error));
-    // no handler is needed, because the next `ready` frame tells each client the incarnation
+    // Ignore this event, because the next `ready` frame tells each client the new incarnation.
     client.on('incarnationChanged', () => undefined);
     client.on('leaderChanged', () => this.#onLeader(client));
     client.on('sessionRestored', () => this.#onLeader(client));
@@ -104,10 +104,10 @@ export class GatewayUpstream implements Upstream {
   }
 
   /**
-   * Records why connecting failed, and logs the first failure. Timeouts are left to the member's own leader warning.
+   * Records why connecting failed, and logs the first failure. Skips timeouts: the member warns if it has no leader.
    */
   #onFailure(cause: unknown): void {
-    // Clients see this message, so replace a timeout's text, which has internal addresses and irrelevant advice.
+    // Clients see this message, and a timeout's own text contains internal addresses and irrelevant advice.
     this.#cause = isAeronError(cause, 'TIMEOUT') ? NO_LEADER : errorMessageOf(cause);
     if (!this.#hasReported && !isAeronError(cause, 'TIMEOUT')) {
       this.#hasReported = true;
@@ -132,7 +132,7 @@ export class GatewayUpstream implements Upstream {
 
   #onEvent(session: AeronCluster, event: RelayEventFields): void {
     const { leadershipTermId, connectionId, code } = event;
-    // Each leader has its own image, so an event from an earlier leader can arrive late.
+    // Each leader sends on a separate image, so an event from an earlier leader can arrive late.
     if (leadershipTermId !== session.leadershipTermId || session.state !== 'CONNECTED') {
       return;
     }

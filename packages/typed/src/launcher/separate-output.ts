@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps the output of a tool apart from the output of the user's code. Loggers write directly to file descriptor 1,
- * also from threads, and Node can't redirect that descriptor. So the tool runs again in a child process, whose
- * descriptor 1 is standard error.
+ * Separates a tool's output from the output of the user's code. Loggers write directly to file descriptor 1, even from
+ * worker threads, and Node can't redirect that descriptor. So the tool runs itself again as a child process, whose
+ * descriptor 1 is the parent's standard error.
  */
 
 import { spawn } from 'node:child_process';
@@ -13,11 +13,11 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { EXIT_BY_SIGNAL } from '@aeron/core/internal';
 
-/** This environment variable marks a process as the child, and names the directory for its temporary files. */
+/** The environment variable that is set only in the child process. Its value is the child's temporary directory. */
 const SCRATCH_VARIABLE = 'TYPED_TOOL_CHILD_SCRATCH';
 const OUTPUT_DESCRIPTOR = 3;
 
-/** Runs this command again, with the same arguments. @returns its exit code, or undefined if it was aborted. */
+/** Reruns the current command line as a child process. @returns its exit code, or undefined if it was aborted. */
 export async function runInChild(scratchRoot: string | undefined, signal: AbortSignal): Promise<number | undefined> {
   const root = scratchRoot ?? os.tmpdir();
   mkdirSync(root, { recursive: true });
@@ -38,7 +38,7 @@ export async function runInChild(scratchRoot: string | undefined, signal: AbortS
   return signal.aborted ? undefined : (status ?? EXIT_BY_SIGNAL + os.constants.signals[signalName]);
 }
 
-/** In the child of `runInChild`, returns the options for output to the parent. `print` blocks on back pressure. */
+/** In a child of `runInChild`, returns its temporary directory and a blocking `print` to the parent's stdout. */
 export function parentOutput(): { print(line: string): void; scratchDirectoryName: string } | undefined {
   const scratchDirectoryName = process.env[SCRATCH_VARIABLE];
   return scratchDirectoryName === undefined

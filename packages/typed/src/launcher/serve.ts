@@ -85,22 +85,20 @@ export function servedMemberSettings(): SettingsTable[] {
 /** The options of {@link serve}. */
 export interface ServeOptions extends MemberCredentials, KeyFileOptions, PatternCheckOptions {
   /**
-   * The directory for the log and the snapshots, which go into its subdirectories `cluster` and `archive`. Each member
+   * The data directory. The log and the snapshots are stored in its subdirectories `cluster` and `archive`. Each member
    * needs its own directory.
    */
   readonly directory: string;
-  /** `host:port` of this member; default `localhost:9000`. It uses that UDP port and the five above it. */
+  /** `host:port` of this member; default `localhost:9000`. The member uses that UDP port and the next five. */
   readonly self?: string | undefined;
   /**
    * The addresses of the cluster's initial members, including `self`. All members must list them in the same order.
    * Default: this member alone. A member that already has data takes the list of members from its directory.
    */
   readonly members?: readonly string[] | undefined;
-  /** The address of one or more members of a running cluster. A member with an empty directory asks them to add it. */
+  /** The addresses of one or more members of a running cluster. If this member has no data, it asks to join them. */
   readonly join?: string | readonly string[] | undefined;
-  /**
-   * Whether a member that joins stays a standby, which does not vote. Otherwise it votes as soon as it has caught up.
-   */
+  /** Whether a joining member remains a non-voting standby. Otherwise it becomes a voter once it has caught up. */
   readonly standby?: boolean | undefined;
   /** Settings of driver, archive, consensus module and service, by their property names. */
   readonly properties?: Readonly<Record<string, string | undefined>> | undefined;
@@ -114,7 +112,7 @@ export interface ServeOptions extends MemberCredentials, KeyFileOptions, Pattern
   /** Called for the errors and warnings of all components, which are also logged. */
   readonly errorHandler?: ErrorHandler | undefined;
   /**
-   * Receives the log messages of all components. While the service blocks this thread, warnings also go to standard
+   * Receives the log messages of all components. If the service blocks the event loop, warnings also go to standard
    * error. Default: standard error, as `aeron.log.level` and `aeron.log.format` specify.
    */
   readonly logger?: Logger | undefined;
@@ -148,7 +146,7 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
    * That rejection terminates the process unless you handle it.
    */
   readonly closed: Promise<void>;
-  /** Connects a client through the media driver of this member. @throws as the function `connect`. */
+  /** Connects a client through this member's media driver. @throws the same errors as the `connect` function. */
   connect(options?: ConnectOptions): Promise<ServiceClient<S>>;
   /**
    * Stops the member and its clients. A leader first transfers leadership. Idempotent. It never rejects, because
@@ -229,7 +227,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   return {
     memberId: stored().memberId,
     gatewayUrl,
-    // A new promise, so that a rejection counts as unhandled until the caller handles it.
+    // Derive a new promise, so that Node reports an unhandled rejection unless the caller handles it.
     closed: member.closed.then(),
     async connect(overrides) {
       const client = await connect(service, {
@@ -252,7 +250,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   };
 }
 
-/** Rewords ACTIVE_DRIVER: with the default driver directory, it means that two members share a data directory. */
+/** Rewrites an ACTIVE_DRIVER error. Unless `aeron.dir` is set, it means that two members share a data directory. */
 function withDirectoryInError(error: unknown, { directory, properties }: ServeOptions): unknown {
   if (!isAeronError(error, 'ACTIVE_DRIVER') || properties?.['aeron.dir'] !== undefined) {
     return error;
@@ -264,8 +262,8 @@ function withDirectoryInError(error: unknown, { directory, properties }: ServeOp
 }
 
 /**
- * Warns if a single member's key lacks the role `member`. The member would look healthy, but no client would get its
- * responses, and there is no other member to report that.
+ * In a one-member cluster, warns if the member's key lacks the role `member`. The member would look healthy, but no
+ * client would get its responses, and there is no other member to report the problem.
  */
 function checkOwnRole(sources: NodeSources, onError: ErrorHandler): void {
   const role = inspectKeys(resolveSettings(securitySettings, sources), nodePlatform())?.role ?? 'member';
@@ -290,7 +288,7 @@ function sourcesOf(options: ServeOptions, self: string, memberAddresses: readonl
   }
   const { host, files } = nodePlatform();
   const root = resolve(directory);
-  // Derive the name from the data directory, so that a restart after a crash replaces the old shared memory.
+  // Derive the driver directory from the data directory, so that a restart after a crash replaces the old one.
   const suffix = createHash('sha256').update(root).digest('hex').slice(0, 8);
   const aeronDirectoryName = properties?.['aeron.dir'] ?? `${defaultAeronDirectory(host)}-member-${suffix}`;
   return {
@@ -352,7 +350,7 @@ async function startMember(
     await closeInReverse(services);
     const service = await launch();
     services = [service];
-    // Ignore a clean stop, which also happens when the consensus module stops.
+    // Watch only for failures. The service also stops cleanly whenever the consensus module stops.
     service.closed.catch((error) => isCausedByShutdown(error) || onFailure(error));
   };
   const close = async (parts: readonly Component[]): Promise<void> => {

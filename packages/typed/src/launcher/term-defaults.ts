@@ -3,11 +3,9 @@
 import type { NodeSources } from '@aeron/cluster/internal-launcher';
 import { scaledTermLength } from '@aeron/codecs/internal';
 
-/**
- * A message may take an eighth of a term. With this term length, that is enough for the largest value of a typed call.
- */
+/** The maximum message size is 1/8 of the term length. This length fits the largest value of a typed call. */
 const TYPED_TERM_LENGTH = 4 * 1024 ** 2;
-/** The log's terms are larger, because a follower that lags beyond them must catch up from the archive. */
+/** The cluster log uses longer terms, because a follower that falls behind them must catch up from the archive. */
 const TYPED_LOG_TERM_LENGTH = 16 * 1024 ** 2;
 
 /**
@@ -15,7 +13,7 @@ const TYPED_LOG_TERM_LENGTH = 16 * 1024 ** 2;
  * Aeron's default lengths would take 288 MiB on a leader with one busy client. See
  * docs/internals/typed-services.md#topics.
  *
- * @param totalSpace the bytes that the files of the driver's directory may take.
+ * @param totalSpace the maximum total size of the files in the driver's directory, in bytes.
  */
 export function typedTermDefaults(totalSpace: number): NodeSources['properties'] {
   const maxLength = scaledTermLength(totalSpace) ?? Number.POSITIVE_INFINITY;

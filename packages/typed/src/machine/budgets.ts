@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Limits the work that one call can make a service do, and defines the outcomes with which a call ends. Work is counted
- * in units and not measured in time, so all members reject the same calls.
+ * in abstract units instead of elapsed time, so all members reject the same calls.
  */
 
 import { assert, fail, mixHashString } from '@aeron/core/internal';
@@ -19,7 +19,7 @@ import {
   outcomeFields,
 } from '@aeron/service-protocol/internal';
 
-/** The cost of a lookup and of a write. One unit of work is the cost of one row in a loop over a table. */
+/** The cost of a lookup and of a write, in work units. Visiting one row in a table scan costs one unit. */
 export const LOOKUP_WORK = 4;
 export const WRITE_WORK = 20;
 
@@ -33,7 +33,7 @@ export function workOfBytes(length: number): number {
 
 export interface StoredOutcome {
   readonly outcome: Outcome;
-  /** Upper bound of the encoded length. */
+  /** An upper bound for the length of the encoded outcome, in bytes. */
   readonly length: number;
 }
 
@@ -42,11 +42,11 @@ export interface Execution extends StoredOutcome {
   readonly handlerFailure?: { readonly thrown: unknown };
   /** Whether the call passed its input and permission checks, and its handler started. */
   readonly hasRun?: boolean;
-  /** True if no handler has run, because an earlier call had the same idempotency key. */
+  /** True if the handler was skipped, because an earlier call had the same idempotency key. */
   readonly isDuplicate?: boolean;
   /** Set if the handler published to a full topic. A later attempt may succeed. */
   readonly waitsForCapacity?: boolean;
-  /** The encoded outcome, if it was already encoded for an idempotency key. */
+  /** The encoded outcome, if it has already been encoded in order to store it with an idempotency key. */
   packed?: PackedOutcome;
 }
 
@@ -54,10 +54,10 @@ export function rejection(code: CallErrorCode, message: string): StoredOutcome {
   return { outcome: failure(code, message), length: 3 * MAX_ERROR_MESSAGE_LENGTH };
 }
 
-/** The outcome of a command in the form in which it is sent. It is encoded once, for the response and for the state. */
+/** The encoded outcome of a command. It is encoded once, and used for the response and for the replicated state. */
 export interface PackedOutcome {
   readonly code: string | null;
-  /** The encoded array of `outcomeFields`. Bytes from `packed` are valid only until the next call of `packed`. */
+  /** The encoded result of `outcomeFields`. If `packed` produced these bytes, its next call overwrites them. */
   readonly bytes: Uint8Array;
   /** An upper bound for the length of `bytes`. It is the same on all members, although error messages may differ. */
   readonly length: number;
@@ -105,7 +105,7 @@ export function reject(code: CallErrorCode, message: string, data?: unknown): ne
 
 /** Counts the work units that handlers use, and enforces the limit of the running handler. */
 export class WorkMeter {
-  /** The work of all handlers so far. */
+  /** The work units that all handlers have used so far. */
   total = 0;
   #limit = Number.POSITIVE_INFINITY;
   #end = Number.POSITIVE_INFINITY;
@@ -119,7 +119,7 @@ export class WorkMeter {
     this.#end = Number.POSITIVE_INFINITY;
   }
 
-  /** Charges work to the running handler. @throws Rejection LIMIT_REACHED on every call once it is over its limit. */
+  /** Charges work to the running handler. @throws Rejection LIMIT_REACHED whenever the handler is over its limit. */
   spend(amount: number): void {
     this.total += amount;
     if (this.total > this.#end) {

@@ -9,7 +9,7 @@ import { reject } from './budgets.ts';
 
 /** The quota usage of one identity. */
 export interface Usage {
-  /** Undefined for a limit that all callers share. */
+  /** The caller whose usage this is. Undefined for a limit that all callers share. */
   readonly identity: string | undefined;
   readonly used: number;
   readonly limit: number;
@@ -18,9 +18,9 @@ export interface Usage {
 }
 
 /**
- * Tracks how much of one resource each identity holds. An identity may hold the limit minus half of what all others
- * hold. So an identity that takes all it can get leaves half of the limit to the next one, and the total stays below
- * twice the limit.
+ * Tracks how much of one resource each caller identity uses. An identity's quota is the limit minus half of what all
+ * other identities use. So an identity that uses its full quota still leaves half of the limit for the next one, and
+ * the total stays below twice the limit.
  */
 export class CallerQuotas {
   readonly #amounts = new Map<string, number>();
@@ -54,12 +54,12 @@ export class CallerQuotas {
     return used >= limit - (this.#total - used) / 2;
   }
 
-  /** Whether a new identity would get less than a quarter of the limit. Entries then expire at their minimum TTL. */
+  /** Whether a new identity's quota would be below a quarter of the limit. If so, entries get their minimum TTL. */
   isNearlyFull(limit: number): boolean {
     return this.#total > 1.5 * limit;
   }
 
-  /** Returns the usage of the identity with the highest usage, which is the first to reach its limit. */
+  /** Returns the usage of the identity that uses the most. That identity is the first to reach its quota. */
   usage(limit: number): Usage {
     let [identity, used] = ['', 0];
     for (const [holder, amount] of this.#amounts) {

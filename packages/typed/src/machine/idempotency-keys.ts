@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Stores the first result for each idempotency key of a caller, and the first offset for each message id of a topic. A
- * key is always kept for `keyTtlMs`, and for up to `keyMaxTtlMs` if there is enough memory. If the keys that are
- * younger than `keyTtlMs` fill their owner's quota, new keys of that owner are rejected.
+ * key is always kept for `keyTtlMs`, and for up to `keyMaxTtlMs` if there is enough memory. If a caller's quota is full
+ * of keys younger than `keyTtlMs`, that caller's new keys are rejected.
  */
 
 import { fail } from '@aeron/core/internal';
@@ -14,13 +14,13 @@ import type { RowLoader, Section } from './sections.ts';
 /** The maximum number of keys or responses to drop in one step, which bounds the pause when many expire together. */
 export const MAX_DROPS_PER_STEP = 1000;
 /**
- * The maximum evictions for one new key. Evicting this many minimum-size records frees enough space for a maximum-size
- * record.
+ * The maximum number of records to evict for one new key. This many of the smallest records free enough space for the
+ * largest record.
  */
 const MAX_EVICTIONS = 10_000;
 const SWEEP_INTERVAL_MS = 1000;
 
-/** A caller's idempotency keys or, with `topicId`, a topic's message ids. New records are charged to `owner`. */
+/** Selects a caller's idempotency keys or, with `topicId`, a topic's message ids. `owner` is charged for new ones. */
 export interface KeyScope {
   readonly owner: string;
   readonly topicId?: number | undefined;
@@ -33,19 +33,21 @@ export interface KeyRecord {
   readonly timeMs: number;
 }
 
-/** The memory that the records of one owner take in a queue. */
+/** The memory that one owner's records use in a `KeyQueue`. */
 interface Account {
   owner: string;
   memoryLength: number;
 }
 
 interface KeyQueue {
-  /** The caller, or the id of the topic. */
+  /** The caller's identity, or the topic id for a queue of message ids. */
   readonly id: number | string;
-  /** Whether the queue holds a topic's message ids. A record's tag is then an account index instead of a call hash. */
+  /**
+   * Whether the queue holds a topic's message ids. A record's tag is then an index into `accounts`, not a call hash.
+   */
   readonly hasIds: boolean;
   readonly records: RecordQueue;
-  /** One account for each owner of records. The overhead of the queue itself is charged to the first account. */
+  /** One entry for each owner of records. The overhead of the queue itself is charged to the first owner. */
   readonly accounts: Account[];
 }
 
@@ -94,7 +96,7 @@ export class IdempotencyKeys {
     return this.quotas.usageOf(scope.owner, keyMemoryBytes);
   }
 
-  /** Drops expired keys. It starts with the scope whose oldest key expired first. */
+  /** Drops expired keys, starting with the queue that has the earliest expiry time. */
   expire(nowMs: number, { keyTtlMs, keyMaxTtlMs, keyMemoryBytes }: ServiceLimits): void {
     if (nowMs < this.#scalars.nextKeySweepMs) {
       return;
@@ -171,13 +173,13 @@ export class IdempotencyKeys {
   }
 
   #charge({ hasIds, accounts }: KeyQueue, tag: number, length: number): void {
-    const account = accounts[hasIds ? tag : 0] ?? fail(`an id has no account: tag=${tag}`);
+    const account = accounts[hasIds ? tag : 0] ?? fail(`a stored message id has no owner: tag=${tag}`);
     account.memoryLength += length;
     this.quotas.add(account.owner, length);
   }
 }
 
-/** Returns the index of the owner's account. A new owner reuses an empty account, which keeps the list bounded. */
+/** Returns the index of the owner's usage entry. A new owner reuses an empty entry, which keeps the list bounded. */
 function accountIndexOf({ accounts }: KeyQueue, owner: string): number {
   const ownerIndex = accounts.findIndex((account) => account.owner === owner);
   if (ownerIndex >= 0) {

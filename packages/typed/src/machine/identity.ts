@@ -7,7 +7,7 @@ import { isValidName } from '@aeron/core/internal';
 
 const identities = new WeakMap<ClientSession, string>();
 
-/** Returns a session's principal as a string. Anything but a valid name is hex-encoded, so the result is unique. */
+/** Returns a session's principal as a string. Unless it is a valid name, it is hex-encoded to avoid collisions. */
 export function identityOf(session: ClientSession): string {
   let identity = identities.get(session);
   if (identity === undefined) {
@@ -25,9 +25,7 @@ export function isMember(session: ClientSession): boolean {
   return session.isKeyless ? identityOf(session) === MEMBER_PRINCIPAL : mayBeMember(session);
 }
 
-/**
- * Whether the session may belong to a member. If the ingress can't tell clients apart, that is true for every session.
- */
+/** Whether the session could belong to a member. True for all sessions if the cluster does not identify clients. */
 export function mayBeMember(session: ClientSession): boolean {
   const { keyRole } = session;
   return keyRole === undefined ? ['', MEMBER_PRINCIPAL].includes(identityOf(session)) : keyRole === 'member';

@@ -12,7 +12,7 @@ export class Multimap<Key, Value> {
     return this.#sets.has(key);
   }
 
-  /** Values may be deleted while the result is iterated. */
+  /** Returns the key's values. It is safe to delete values while iterating over the result. */
   get(key: Key): Iterable<Value> {
     return this.#sets.get(key) ?? [];
   }

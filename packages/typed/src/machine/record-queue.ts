@@ -7,8 +7,8 @@
  * The pages form one stream of bytes, and a position counts from the start of that stream. The index is a linear hash
  * table: it grows and shrinks by one bucket at a time. A bucket holds the position of its newest record, and each
  * record holds the position of the previous record in its bucket. A position before the oldest record ends such a
- * chain, so dropping a record changes no chain. The newest records are indexed only when a lookup happens. Most stored
- * responses are dropped before any lookup.
+ * chain, so dropping a record changes no chain. The newest records are indexed lazily, at the next lookup, because most
+ * records (stored responses) are dropped without one.
  */
 import { copyArray, fail } from '@aeron/core/internal';
 
@@ -18,12 +18,14 @@ const PAGE_LENGTH = 2048;
 const OFFSET_MASK = PAGE_LENGTH - 1;
 /** The fixed memory overhead of a queue: partly used pages, the first buckets, and its objects. */
 export const QUEUE_OVERHEAD = 4096;
-/** The maximum number of free pages kept for reuse. With them, a steady flow of responses leaves no garbage. */
+/** The maximum number of free pages kept for reuse, so that a steady load creates no garbage. */
 const MAX_FREE_PAGES = 1024;
 const BUCKETS_PER_SEGMENT = 64;
 const MAX_RECORDS_PER_BUCKET = 2;
 const MIN_RECORDS_PER_BUCKET = 0.5;
-/** The maximum number of records that may be missing from the index. This bounds the work of a lookup. */
+/**
+ * The maximum number of new records that are not indexed yet. A lookup must index them first, so this bounds its work.
+ */
 const MAX_UNINDEXED_COUNT = 2048;
 const NONE = -1;
 
@@ -32,12 +34,12 @@ const PREVIOUS = 0;
 const RANK_OFFSET = 8;
 const HASH_OFFSET = 16;
 const TAG_OFFSET = 20;
-/** Packs two lengths: the key's in the low `KEY_BITS` bits, and the value's in the rest. */
+/** This field packs two lengths: the key's in the low `KEY_BITS` bits, and the value's in the remaining bits. */
 const LENGTHS = 24;
 const HEADER_LENGTH = 28;
 const KEY_BITS = 10;
 const MAX_KEY_LENGTH = 2 ** KEY_BITS - 1;
-/** Up to this length, a loop copies faster than a view can be made. */
+/** Up to this length, copying byte by byte is faster than creating a typed array view for a bulk copy. */
 const SHORT_LENGTH = 64;
 
 /** Random hash parameters, which prevent hash flooding. No replicated state depends on them. */
@@ -52,12 +54,12 @@ const keyView = new DataView(keyBytes.buffer, keyBytes.byteOffset);
 /** The key of a record: a string of at most 255 characters, a number, or the bytes that `frozen` returns for either. */
 export type RecordKey = string | number | Uint8Array;
 
-/** `rank` decides when the record is dropped. `tag` is any 32-bit integer. */
+/** `rank` is what `dropOldest` compares, such as a timestamp. `tag` is a 32-bit integer for the caller's own use. */
 export type StoredRecord = readonly [rank: number, tag: number, value: Uint8Array];
 
 /** The pages that hold a contiguous range of the record stream. */
 class Pages {
-  /** The pages in their order. The pages before the oldest record are undefined. */
+  /** The pages in stream order. Pages before the oldest record have been released, and are undefined. */
   list: (DataView | undefined)[] = [];
   /** The position of the first page of the list. */
   start = 0;
@@ -91,7 +93,7 @@ class Pages {
     }
   }
 
-  /** @returns a copy. */
+  /** Returns a copy of the bytes at `position`. */
   read(position: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length);
     for (let copiedLength = 0; copiedLength < length; ) {
@@ -131,12 +133,12 @@ export class RecordQueue {
   /** The records before this position are in the index. */
   #indexedEnd = 0;
   #indexedCount = 0;
-  /** A frozen copy may still read the pages that begin before this position. */
+  /** Pages that begin before this position must not be reused, because a result of `frozen` may still read them. */
   #frozenEnd = 0;
   readonly #segments = [newSegment()];
   #bucketCount = BUCKETS_PER_SEGMENT;
 
-  /** @returns a copy. */
+  /** Returns a copy of the record with this key, if any. */
   get(key: RecordKey): StoredRecord | undefined {
     const pages = this.#pages;
     while (this.#indexedEnd < this.#tail) {
@@ -178,7 +180,7 @@ export class RecordQueue {
     }
   }
 
-  /** The tag of the oldest record. There must be one. */
+  /** The tag of the oldest record. The queue must not be empty. */
   get oldestTag(): number {
     return this.#pages.int(this.#head, TAG_OFFSET);
   }
@@ -214,7 +216,7 @@ export class RecordQueue {
     return true;
   }
 
-  /** Returns the current records, unaffected by later changes. Copies only the list of pages, not the pages. */
+  /** Returns a snapshot of the records, unaffected by later changes. Copies only the page list, not the pages. */
   frozen(): Iterable<readonly [key: Uint8Array, record: StoredRecord]> {
     const pages = new Pages();
     pages.list = this.#pages.list.slice();
@@ -264,7 +266,7 @@ export class RecordQueue {
     this.#segmentOf(bucket)[bucket % BUCKETS_PER_SEGMENT] = position;
   }
 
-  /** Adds the last bucket by splitting another, or removes it by merging it back, as in linear hashing. */
+  /** Grows the hash table by splitting one bucket, or shrinks it by merging the last bucket (linear hashing). */
   #resize(change: 1 | -1): void {
     const last = change > 0 ? this.#bucketCount : this.#bucketCount - 1;
     const isFirstOfSegment = last % BUCKETS_PER_SEGMENT === 0;
@@ -306,7 +308,7 @@ function recordLength(lengths: number): number {
   return HEADER_LENGTH + (lengths & MAX_KEY_LENGTH) + (lengths >>> KEY_BITS);
 }
 
-/** The position of the record that follows one of this length. */
+/** Returns the position of the next record. Skips to the next page if a header would not fit into this one. */
 function positionAfter(position: number, length: number): number {
   const end = position + length;
   const restLength = PAGE_LENGTH - (end & OFFSET_MASK);
@@ -335,7 +337,7 @@ function putKey(key: RecordKey): number {
   return key.length;
 }
 
-/** This hash only chooses a bucket in this process, so it is not replicated. */
+/** Hashes the key in `keyBytes`. The hash only selects a bucket in this process, so it may differ between members. */
 function localHashOf(length: number): number {
   let hash = SEED;
   for (let i = 0; i < length; i++) {

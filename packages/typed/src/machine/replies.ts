@@ -3,7 +3,7 @@
  * Collects the responses, requests and failures that a log entry produces, and sends them when the entry ends.
  *
  * This has two effects. First, a failure is reported before any response, so the responses wait until the members have
- * voted on that failure. Second, an entry that hangs has sent no response, so an operator can safely skip it.
+ * voted on that failure. Second, if a handler hangs, its entry has sent no response, so an operator can safely skip it.
  */
 
 import type { ClientSession, Cluster } from '@aeron/cluster';
@@ -15,7 +15,7 @@ import type { Execution, PackedOutcome } from './budgets.ts';
 /** One message to a client. */
 export interface Reply {
   readonly session: ClientSession;
-  /** The fields of one response. If undefined, the message is the range from `start` to `end` in the writer. */
+  /** The fields of one response. If undefined, the message is already encoded, from `start` to `end` in `#writer`. */
   readonly fields: unknown[] | undefined;
   readonly start: number;
   end: number;
@@ -87,7 +87,7 @@ export class Replies {
     return execution;
   }
 
-  /** Records any error as a failure. For handlers without a caller, such as timers. @returns whether it succeeded. */
+  /** Records any error outcome as a failure, for handlers without a caller such as timers. @returns true on success. */
   requireSuccess({ outcome, handlerFailure }: Execution, consequence: string): boolean {
     if (outcome.code !== null) {
       const text = withFields`${consequence}, and its changes were rolled back: ${failureMessage(outcome)}: code=${outcome.code}`;

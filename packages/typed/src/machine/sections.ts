@@ -9,7 +9,7 @@ import { decodeAll, encode } from '@aeron/service-protocol/internal';
 
 const FORMAT = `${FORMATS.typedSnapshot.magic}-${FORMATS.typedSnapshot.version}`;
 const ANY_FORMAT = /^..(aeron-typed-\d+)/s;
-/** The target chunk size. It is small because the container writes 64 chunks per duty cycle, while the log waits. */
+/** The target chunk size. It is small because log processing pauses while the container writes 64 chunks at a time. */
 const CHUNK_LENGTH = 1024;
 /** The maximum chunk length. It fits into one message even with the minimum term length. */
 const MAX_CHUNK_LENGTH = 8000;
@@ -17,7 +17,7 @@ const CONTINUED = Uint8Array.of(0);
 const COMPLETE = Uint8Array.of(1);
 
 export type SectionName = readonly [kind: string, detail?: string | number, owners?: readonly string[]];
-/** A named map in a snapshot. Its rows must not change any more. */
+/** A named map in a snapshot. Its rows must not change after the section is created. */
 export type Section = readonly [name: SectionName, rows: Iterable<readonly [key: unknown, value: unknown]>];
 export type Chunks = AsyncIterable<{ readonly data: Uint8Array }> | Iterable<{ readonly data: Uint8Array }>;
 export type RowLoader<Key, Value> = (key: Key, value: Value) => unknown;
@@ -25,7 +25,7 @@ export type RowLoader<Key, Value> = (key: Key, value: Value) => unknown;
 /**
  * Encodes the sections lazily, as the result is iterated. The first encoded value is the format, and the last is nil.
  * Between them, each section that has rows appears as `{ section: name }`, followed by its rows as `[key, value]`. The
- * first byte of a chunk tells whether the chunk ends with a whole value.
+ * first byte of a chunk tells whether the chunk's last value continues in the next chunk.
  */
 export function* writeSections(sections: readonly Section[]): Iterable<Uint8Array> {
   const chunk = new Uint8Array(MAX_CHUNK_LENGTH);
@@ -63,7 +63,7 @@ function* recordsOf(sections: readonly Section[]): Generator<unknown> {
   yield null;
 }
 
-/** Throws for an unexpected format. A snapshot of another release terminates the service instead of being repaired. */
+/** Throws for an unexpected format. A snapshot from another release is not corrupt, so it terminates the service. */
 function rejectFormat(firstChunk: Uint8Array): never {
   const [, format] = ANY_FORMAT.exec(Buffer.from(firstChunk).toString('latin1')) ?? [];
   if (format === undefined) {
@@ -85,8 +85,8 @@ function rejectFormat(firstChunk: Uint8Array): never {
 /**
  * Decodes a snapshot, and passes each row to the loader of its section.
  *
- * @throws AeronError SNAPSHOT_UNUSABLE unless the chunks are a whole snapshot of a typed service; AgentTerminationError
- * if the snapshot has the format of another release.
+ * @throws AeronError SNAPSHOT_UNUSABLE unless the chunks are a complete snapshot of a typed service;
+ *   AgentTerminationError if the snapshot has the format of another release.
  */
 export async function readSections(
   chunks: Chunks,

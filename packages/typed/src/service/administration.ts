@@ -23,7 +23,7 @@ export function checkPermission(dependencies: RequestDependencies, session: Clie
   return dependencies.replies.track(checkRequest(dependencies, session, name, true), 'of a permission').outcome;
 }
 
-/** Overrides a limit that the service declares. Null restores the declared limit. */
+/** Overrides a limit that the service declares. A `limitBytes` of null restores the declared limit. */
 export function setLimit(
   dependencies: RequestDependencies,
   newestRules: Rules,

@@ -16,7 +16,7 @@ import type { ServiceState } from '../state/service-state.ts';
 import type { NextVersion } from './versions.ts';
 
 const RETRY_DELAY_NS = 1e9;
-/** The number of timeouts to tolerate silently, because an ordinary election can cause them. */
+/** The number of connect timeouts that are not reported, because an ordinary election can cause them. */
 const UNREPORTED_TIMEOUTS = 3;
 
 /** The credentials of a member, for a cluster with an authenticator. */
@@ -51,7 +51,7 @@ export class Announcer {
     this.#credentials = credentials;
   }
 
-  /** Whether the replicated state may still hold an announcement of this member, possibly from a previous process. */
+  /** Whether the replicated state may still hold an announcement by this member, even one from before a restart. */
   get isListed(): boolean {
     const { announcements } = this.#state;
     return this.#membership === undefined ? announcements.size > 0 : announcements.has(this.#membership.memberId);

@@ -9,7 +9,7 @@ import type { BuiltInCall } from './request-listener.ts';
 interface AuditRow {
   readonly code: LogCode;
   readonly text: string;
-  /** The fields of the input and of the result that the log message shows. `access` is the topic's setting. */
+  /** The input and result fields to include in the log message. `access` means the topic's access setting. */
   readonly fields: readonly string[];
   /** Whether only an admin may run the command. Log messages for all other commands are rate-limited. */
   readonly isAdminOnly?: true;
@@ -57,7 +57,7 @@ export class AuditLog {
     const execution = execute();
     const { outcome } = execution;
     const access = this.#accessOf(input.topic);
-    // Skip unchanged access settings, because an application redeclares its topics at each start.
+    // Don't log a call that left the topic's access unchanged, because applications redeclare topics at each start.
     if (outcome.code === null && (row !== ACCESS || access !== earlierAccess)) {
       this.#log(row, call, { ...Object(outcome.result), ...input, access });
     }

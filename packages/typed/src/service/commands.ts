@@ -38,7 +38,7 @@ import { callOf, type RequestListener } from './request-listener.ts';
 import { PUBLISH, type TopicCalls } from './topic-calls.ts';
 import { clientExpired, INVALID_MESSAGE } from './validation.ts';
 
-/** The work budget of a command list, as a multiple of `maxWork`. Commands beyond the budget are rejected. */
+/** The work budget of a batch of commands, as a multiple of `maxWork`. Commands beyond the budget are rejected. */
 const LIST_WORK_FACTOR = 2;
 const MALFORMED = rejection('INVALID_MESSAGE', INVALID_MESSAGE.message);
 const SKIPPED = rejection(
@@ -67,7 +67,7 @@ export class Commands {
     this.#dependencies.replies.respondToCommand(session, id, outcome);
   }
 
-  /** A message with a list of commands. Their responses are sent in lists too. */
+  /** Handles a message with a list of commands. The responses are also sent as lists. */
   onList(session: ClientSession, messages: readonly unknown[]): void {
     const { executor, replies, state } = this.#dependencies;
     const { work } = state;
@@ -94,7 +94,7 @@ export class Commands {
     }
   }
 
-  /** Rejects the commands of a skipped message. The rejection is stored, so a retry gets the same response. */
+  /** Rejects the commands in a log entry that an operator skipped. A retry gets the same, stored rejection. */
   onSkippedMessage(session: ClientSession, message: unknown): void {
     for (const each of isList(message) ? message.slice(0, MAX_LIST_COUNT) : [message]) {
       const request = decodeRequest(each);
@@ -104,7 +104,7 @@ export class Commands {
   }
 
   /**
-   * Applies a command, or returns its stored response. If `rejected` is given, that is the outcome instead.
+   * Applies a command, or returns its stored response. If `rejected` is given, it replaces running the command.
    * @returns undefined for a late duplicate whose client no longer waits for the response.
    */
   #apply(session: ClientSession, command: Command, rejected?: StoredOutcome): PackedOutcome | undefined {

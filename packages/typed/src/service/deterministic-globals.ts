@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Replaces the usual globals for time and randomness while a handler runs for a log entry. The replacements return the
- * cluster's values, or throw. Handlers are synchronous, so no other code of the process sees the replacements.
+ * Replaces the time and randomness globals, such as `Date` and `Math.random`, while a handler runs for a log entry. The
+ * replacements return the cluster's values, or throw. Handlers are synchronous, so no other code of the process sees
+ * the replacements.
  */
 import { AeronError, realTime } from '@aeron/core/internal';
 import { currentTracer } from '@aeron/service-protocol/internal';

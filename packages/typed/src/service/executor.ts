@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Runs the handlers of one version. Changes, events, messages and timers take effect together, or not at all. */
+/** Runs the handlers of one service version. A handler's table changes, events, messages and timers are atomic. */
 
 import type { Cluster } from '@aeron/cluster';
 import { DISK_EXHAUSTED, DISK_OK, deadlineOf, type EntryTime, nowMsOf, updateCrc32 } from '@aeron/cluster/internal';
@@ -42,25 +42,27 @@ import { isTopicFull } from '../topics/store/retention.ts';
 import { type ClusterValues, runDeterministically } from './deterministic-globals.ts';
 import { requireWithinTimeout, validInputOf } from './valid-input.ts';
 
-/** A migration yields the thread after this much work, which takes a few milliseconds. */
+/** A migration yields the thread after this many work units, which take a few milliseconds. */
 const STEP_WORK = 30_000;
 const EFFECTS_PER_STEP = 1000;
 const EMIT_NAMES = ['key'];
 const NO_ACTIONS: Effects['actions'] = [];
-/** The handler of a timer may exceed the memory limit for rows by this factor, because a timer that fails is lost. */
+/** A timer's handler may exceed `tableMemoryBytes` by this factor, because a timer that fails is never retried. */
 const TIMER_ALLOWANCE = 1.25;
 const copier = new FrozenCopier('state', updateCrc32);
 const inputCopier = new FrozenCopier('handler');
 const resultCopier = new FrozenCopier('result', updateCrc32);
 /**
- * Passed to an `allow` function in place of the input, and throws on any access. `allow` rejects functions with a
- * second parameter, but can't detect a parameter that has a default value. Without this placeholder, that default would
- * decide the permission.
+ * Passed to a permission function in place of the input, and throws on any access. `allow` rejects functions that
+ * declare an input parameter, but can't detect one that has a default value. Without this placeholder, that default
+ * value would decide the permission.
  */
 const NO_INPUT = new Proxy({}, { get: rejectRead, has: rejectRead, ownKeys: rejectRead });
 
 function rejectRead(): never {
-  throw new TypeError('this permission runs before schema validation, so it receives no input. Use allowInput');
+  throw new TypeError(
+    'this permission function runs before schema validation, so it receives no input. To check the input, use allowInput',
+  );
 }
 
 export const DISK_FULL_TEXT =
@@ -107,7 +109,7 @@ export class Executor implements TopicHost {
   /** The effects that the running handler has requested. Undefined if there are none, as for most commands. */
   #effects: Effects | undefined;
 
-  /** @param tables the tables of the state, or the copy on which this version's migration runs. */
+  /** @param tables the state's tables, or a copy of them if this executor is to run a migration. */
   constructor({ cluster, state, replies }: ExecutorDependencies, rules: Rules, tables = state.tables) {
     this.rules = withEffectiveLimits(rules, state.scalars);
     this.#cluster = cluster;
@@ -179,9 +181,7 @@ export class Executor implements TopicHost {
     return execution;
   }
 
-  /**
-   * Runs the migration and builds the new indexes, in steps. If it succeeds, the state gets the tables of this version.
-   */
+  /** Runs the migration and builds the new indexes, in steps. On success, the migrated tables replace the state's. */
   *migrate(): Generator<void, Execution> {
     const { rules } = this;
     const state = this.#state;
@@ -191,7 +191,7 @@ export class Executor implements TopicHost {
       tables.declare(rules.tables);
       const steps = this.#step(() => rules.migrate?.(context as never));
       if (isPromise(steps)) {
-        success(steps); // a migration must not be async, so this throws an error that says so
+        success(steps); // throws, with a message that a migration must not be async
       }
       while (isGenerator(steps) && this.#step(() => this.#advanceMigration(steps))) {
         yield;
@@ -202,7 +202,7 @@ export class Executor implements TopicHost {
     }
     this.#addToResultHash(0);
     state.tables = tables;
-    claimServiceTopics(state.topics, this); // comes first, because the effects may publish to these topics
+    claimServiceTopics(state.topics, this); // must precede the effects, which may publish to these topics
     for (const [index, action] of this.#effects?.actions.entries() ?? []) {
       action();
       if ((index + 1) % EFFECTS_PER_STEP === 0) {
@@ -245,7 +245,7 @@ export class Executor implements TopicHost {
     });
   }
 
-  /** Dry-runs a command on the leader. @returns whether the command frees memory without storing a message. */
+  /** Dry-runs a command on the leader. @returns whether it frees memory, and emits or publishes nothing. */
   wouldShrink(name: string, input: unknown, caller: string): boolean {
     const handler = this.rules.commands.get(name);
     const tables = this.#tables;
@@ -291,7 +291,7 @@ export class Executor implements TopicHost {
     const { name, value, fallback } = check;
     const { permissions } = this.rules;
     const explicit = permissions.get(name);
-    // `*` can only restrict an action that is allowed by default. It never applies to `admin`, to avoid a lockout.
+    // The default permission `*` can restrict an action but never grant one. It skips `admin`, to avoid a lockout.
     const permission = explicit ?? (fallback && name !== 'admin' ? permissions.get('*') : undefined);
     if (permission === undefined) {
       return fallback;
@@ -372,7 +372,7 @@ export class Executor implements TopicHost {
     return permission !== undefined && !this.#evaluate(permission, NO_INPUT);
   }
 
-  /** One step of a migration. It needs no undo log, because a migration that fails has changed only a copy. */
+  /** Runs one step of a migration. No rollback is needed, because a failed migration has changed only a copy. */
   #step<Result>(run: () => Result): Result {
     const tables = this.#tables;
     const { hash } = tables;
@@ -386,7 +386,7 @@ export class Executor implements TopicHost {
     return result;
   }
 
-  /** Runs the migration's generator for one step's work budget. @returns false when it is complete. */
+  /** Advances the migration's generator by one step's work budget. @returns false once the migration is complete. */
   #advanceMigration(steps: Iterator<unknown>): boolean {
     const { work } = this.#state;
     for (const end = work.total + Math.min(STEP_WORK, this.rules.limits.maxWork / 2); work.total < end; work.spend(1)) {
@@ -403,7 +403,7 @@ export class Executor implements TopicHost {
 
   /**
    * Rejects a handler's changes while disk space is low. Events and messages are always rejected. Growth of rows and
-   * timers is rejected only at the later level `DISK_EXHAUSTED`, because such growth needs little disk space: rows have
+   * timers is rejected only at the more severe level `DISK_EXHAUSTED`, because it needs little disk space: rows have
    * their own limit, and a timer that reschedules itself adds only to the log.
    */
   #requireNoDiskGrowth(growthLength: number): void {
@@ -496,7 +496,7 @@ export class Executor implements TopicHost {
 
   #fail(code: string, data: unknown): never {
     const frozen = validateData(this.rules.errors, 'error', code, data);
-    // the outcome is stored, so it has no message; `failureMessage` adds one when it is shown
+    // The outcome is stored, so its message stays empty. `failureMessage` generates one for display.
     const outcome = { code, message: '', data: frozen };
     throw new Rejection({ outcome, length: copier.length + 6 * code.length + 40 }, copier.hash);
   }
@@ -566,7 +566,7 @@ function eventOf(name: string, data: unknown): object {
   return data === undefined ? { name } : { name, data };
 }
 
-/** Builds the context that all handler calls share. Values that change per call are getters. */
+/** Builds the context object that all handler calls share. Values that differ between calls are exposed as getters. */
 function contextOf(fields: object, getters: Record<string, () => unknown>): object {
   const descriptors = Object.entries(getters).map(([name, get]) => [name, { get, enumerable: true }]);
   return Object.freeze(Object.defineProperties({ ...fields }, Object.fromEntries(descriptors)));
@@ -580,10 +580,10 @@ function isPromise(value: unknown): value is Promise<unknown> {
   return typeof (value as Promise<unknown> | undefined)?.then === 'function';
 }
 
-/** Wraps a handler's result, and leaves its hash in `resultCopier`. Encode it before another handler runs. */
+/** Wraps a handler's result, and leaves its hash in `resultCopier`. Encode the result before the next handler runs. */
 function success(result: unknown): Execution {
   if (isPromise(result)) {
-    // avoids an unhandled rejection; the copy below rejects a promise, and says why
+    // Avoid an unhandled rejection. The copy below throws an error that explains why promises are not allowed.
     result.then(undefined, () => undefined);
   }
   const resultCopy = resultCopier.copy(result, 'result', MAX_VALUE_LENGTH);

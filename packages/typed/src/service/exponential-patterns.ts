@@ -6,12 +6,12 @@ import { analyse } from 'scslre';
 type Sequence = readonly NoParent<Element>[];
 
 /**
- * Repetition counts that are safe for an ambiguous group. Up to `always` repetitions are safe in any case. Up to `own`
- * are safe if the nested repetitions are at most `nested`. For example, `(\w+\s?){1,8}` is not safe, and hangs on 200
- * characters.
+ * How often an ambiguous group may safely be repeated. Up to `always` repetitions are safe in any case. Up to `own` are
+ * safe if the product of all nested repetition counts is at most `nested`. For example, `(\w+\s?){1,8}` is not safe,
+ * and hangs on 200 characters.
  */
 const HARMLESS_REPETITIONS = { always: 2, own: 8, nested: 32 };
-/** A wider range of repetitions counts as unbounded, because its automaton would be too large. */
+/** A quantifier whose `max - min` exceeds this is treated as unbounded, because its automaton would be too large. */
 const MAX_BOUNDED_RANGE = 256;
 /** The node limit for one automaton. Unlike a timeout, it gives the same result on every machine. */
 const MAX_NODES = 5000;
@@ -23,7 +23,7 @@ export function isExponential(pattern: RegExp): boolean {
     if (analyse(pattern).reports.some(({ exponential }) => exponential)) {
       return true;
     }
-    // scslre sees only repeated single characters, so it misses `(\w|\d)+` and `((ab)+)+`.
+    // The scslre library sees only repeated single characters, so it misses `(\w|\d)+` and `((ab)+)+`.
     const { expression, maxCharacter } = JS.Parser.fromLiteral(pattern).parse({ backreferences: 'unknown' });
     visitAst(expression, {
       onQuantifierEnter(quantifier) {
@@ -32,11 +32,11 @@ export function isExponential(pattern: RegExp): boolean {
         }
       },
     });
-    // refa reports too small a maximum for the flag `v`.
+    // With the flag `v`, the refa library reports a `maxCharacter` that is too small.
     const maximum = pattern.flags.includes('v') ? MAX_CODE_POINT : maxCharacter;
     return expression.alternatives.some(({ elements }) => hasAmbiguousLoop(elements, maximum));
   } catch {
-    // The pattern is too large, or has syntax that is newer than the libraries. That must not stop a valid service.
+    // The pattern is too large, or uses syntax that the libraries don't know. Accept it, since it may be harmless.
     return false;
   }
 }
@@ -54,7 +54,7 @@ function hasAmbiguousLoop(elements: Sequence, maxCharacter: number): boolean {
       return false;
     }
     const rest = { ...element, min: 0, max: Number.POSITIVE_INFINITY };
-    // A branch with an assertion counts as one that never matches, which avoids false alarms.
+    // Treat a branch with an assertion as never matching, which avoids false positives.
     const options = { assertions: 'disable', unknowns: 'disable' } as const;
     const automaton = (sequence: Sequence): NFA => {
       const nfa = NFA.fromRegex(
@@ -63,7 +63,7 @@ function hasAmbiguousLoop(elements: Sequence, maxCharacter: number): boolean {
         options,
         new NFA.LimitedNodeFactory(MAX_NODES),
       );
-      // The engine rejects an iteration that matches nothing.
+      // A regular expression engine does not allow a loop iteration that matches the empty string.
       nfa.withoutEmptyWord();
       nfa.append(
         NFA.fromRegex(concatenation([rest]), { maxCharacter }, options, new NFA.LimitedNodeFactory(MAX_NODES)),
@@ -91,7 +91,7 @@ function repetitionsOf(element: NoParent<Element>): number {
   return element.type === 'Quantifier' ? Math.max(element.max, 1) * count : count;
 }
 
-/** For each choice that the engine has within a sequence, yields two sequences that decide it differently. */
+/** For each point where the regex engine can branch within a sequence, yields one sequence for either branch. */
 function* choicesIn(elements: Sequence): Generator<[Sequence, Sequence]> {
   for (const [index, element] of elements.entries()) {
     for (const [one, other] of choicesOf(element)) {

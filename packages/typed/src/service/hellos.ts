@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Registers clients. A client sends a hello before its first command, and gets the id that its commands carry. */
+/** Registers clients. A client sends a hello before its first command, and gets a client id for its commands. */
 
 import type { ClientSession } from '@aeron/cluster';
 import { FORMATS, fail, newerVersionError } from '@aeron/core/internal';

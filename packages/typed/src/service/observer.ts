@@ -33,17 +33,17 @@ import type { Requests } from './requests.ts';
 const BUCKET_ENDS_S = [0.0001, 0.001, 0.01, 0.1, 1, Number.POSITIVE_INFINITY];
 /** The refresh interval for the metrics of lagging consumers, whose lag in seconds grows even while idle. */
 const LAG_INTERVAL_MS = 1000;
-/** A refresh of the metrics visits every topic, so its interval grows with their number. */
+/** A metrics refresh visits every topic, so the refresh interval grows by this much per topic. */
 const INTERVAL_PER_TOPIC_MS = 1;
 const MIN_INTERVAL_MS = 250;
 const MAX_INTERVAL_MS = 1000;
 const COUNTER_BATCH_COUNT = 32;
-/** A warning is logged at `WARNING_FRACTION` of a limit, and re-armed below `RECOVERY_FRACTION`. */
+/** A warning is logged when usage reaches `WARNING_FRACTION` of a limit, and cleared below `RECOVERY_FRACTION`. */
 const WARNING_FRACTION = 0.8;
 const RECOVERY_FRACTION = 0.5;
 const HEAP_WARNING = 'heap';
 
-/** The consumer metrics that change with time alone. Only the first two apply to consumers that are not shared. */
+/** The consumer metrics that change as time passes, even without any call. Non-shared consumers have the first two. */
 const TIMED_METRICS: readonly (readonly [metric: string, measure: (info: ConsumerInfo) => number])[] = [
   ['consumer_lag_seconds', ({ lagMs }) => 1e6 * lagMs],
   ['consumer_overdue_seconds', ({ overdueMs }) => 1e6 * overdueMs],
@@ -68,12 +68,12 @@ export class Observer {
   /** The counters, by label. The value is undefined if the driver rejected the counter. */
   readonly #counters = new Map<string, Counter | undefined>();
   #topicQueryCount = 0;
-  /** The feature level as last seen. It is 0 until the first version is active. */
+  /** The feature level at the last metrics update. It is 0 until the first service version is active. */
   #featureLevel = 0;
   #isMatching = false;
   #timer: unknown;
   #lagTimer: unknown;
-  /** The consumers that had a lag at the last update of all counters. */
+  /** The consumers that were lagging at the last full update of the counters. */
   #laggingConsumers: ReportedConsumer[] = [];
   /** The service rules whose limits were last compared with this member's heap. */
   #checkedRules: Rules | undefined;
@@ -133,7 +133,7 @@ export class Observer {
     return outcome;
   }
 
-  /** Schedules an update of the counters. The timer is set only after a change, so an idle service has none. */
+  /** Schedules an update of the counters. Only a change sets the timer, so an idle service runs no timer. */
   onChange(): void {
     this.#timer ??= this.#cluster.aeron.platform.scheduler.after(this.#intervalMs(), () => this.#publish(), false);
   }
@@ -205,12 +205,12 @@ export class Observer {
   }
 
   /**
-   * Updates only the time-dependent counters. A full update allocates enough to keep V8 from shrinking an idle heap.
+   * Updates only the time-dependent counters. A full update allocates so much that V8 would not shrink an idle heap.
    */
   #publishLags(): void {
     this.#lagTimer = undefined;
     if (this.#timer !== undefined) {
-      return; // the state has changed, so the list may name deleted consumers
+      return; // a full update is pending, and `#laggingConsumers` may be stale
     }
     const { nowMs } = this.#requests.time;
     try {
@@ -226,7 +226,9 @@ export class Observer {
     }
   }
 
-  /** Reports a failure to compute metrics, unless it is a corrupt file, for which the container restarts the member. */
+  /**
+   * Reports a failure to compute metrics. A corrupt file is not reported, as the container then restarts the member.
+   */
   #onSamplingFailure(error: Error): void {
     this.#laggingConsumers = [];
     if (!(error instanceof AgentTerminationError)) {
@@ -235,8 +237,8 @@ export class Observer {
   }
 
   /**
-   * Adds and closes counters to match the samples. It works in batches, so that a flood of driver commands can't make a
-   * snapshot's commands time out.
+   * Adds and closes counters, so that there is one per sample. It works in batches, because a flood of driver commands
+   * could make the driver commands of a snapshot time out.
    */
   async #matchCounters(samples: ReadonlyMap<string, number>): Promise<void> {
     const { aeron } = this.#cluster;

@@ -21,20 +21,20 @@ export interface BuiltInCall extends Pick<Call, 'name' | 'caller' | 'input'> {
 export interface RequestListener {
   /** Wraps each call. It must call `execute` once and return its result. Duplicate commands bypass it. */
   run(call: Call, execute: () => Execution): Execution;
-  /** Wraps each query about topics, as `run` wraps a call. The outcome is undefined while the query waits. */
+  /** Wraps each topic query, as `run` wraps a call. The outcome is undefined while a long poll is pending. */
   runTopicQuery(name: string, respond: () => Outcome | undefined): Outcome | undefined;
-  /** Called when a version or feature level is activated, a migration fails, or the level is held or released. */
+  /** Called when a version or feature level is activated, a migration fails, or a feature level hold changes. */
   onSwitch(isUpgrade: boolean): void;
   /**
-   * Called when an operator accepts a loss of messages. A snapshot is then due, so that repairs stop requesting the
+   * Called when an operator accepts a loss of messages. A snapshot must follow, so that repairs stop requesting the
    * lost messages.
    */
   onLoss?(): void;
   /** Wraps a built-in command, inside of `run`. */
   runBuiltIn?(call: BuiltInCall, execute: () => Execution): Execution;
-  /** A command, a timer or a migration has run. */
+  /** Called after a command, a timer or a migration has run. */
   onChange(): void;
-  /** An entry of the log has been applied, and its responses are about to be sent. */
+  /** Called after a log entry has been applied, just before its responses are sent. */
   onEntryEnd(): void;
 }
 

@@ -59,7 +59,7 @@ export class Requests {
   readonly #queries: Queries;
   readonly #upgrades: Upgrades;
 
-  /** @throws AgentTerminationError if this code does not have the state's version. */
+  /** @throws AgentTerminationError if the deployed code lacks the service version that the state uses. */
   constructor(cluster: Cluster, state: ServiceState, newest: Rules, listener: RequestListener) {
     const { version, schemaHash } = state.scalars;
     const rules = version === 0 ? NO_RULES : requireRules(newest, version, schemaHash, cluster);
@@ -118,7 +118,7 @@ export class Requests {
     this.#endEntry();
   }
 
-  /** Only the leader runs a query, even one that has come through the log. So it must not change the state. */
+  /** Runs a query. Only the leader does so, even if the query came through the log, so it must not change the state. */
   onQuery(session: ClientSession, message: unknown): void {
     this.#replies.respond(session, responseIdOf(message), this.#queries.respond(session, decodeRequest(message)));
     this.#replies.flush();
@@ -190,7 +190,7 @@ export class Requests {
     }
   }
 
-  /** Sends the responses of an entry. An entry that started a migration ends only when the migration does. */
+  /** Sends the responses of a log entry. If the entry started a migration, they are deferred until that finishes. */
   #endEntry(): void {
     if (!this.#upgrades.isMigrating) {
       this.#topics.beforeResponses();

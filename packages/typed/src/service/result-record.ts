@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Records the hash of a member's results in a mapped file. After a restart, the replay of the log must arrive at the
- * same hash. This detects a changed handler, helper, constant, schema or library.
+ * Records the hash of a member's call results in a memory-mapped file. After a restart, replaying the log must produce
+ * the same hash. This detects a changed handler, helper, constant, schema or library.
  *
  * The file is not replicated. If the hash were in the log, one faulty leader could stop all members at each replay.
  */
@@ -36,7 +36,7 @@ export class ResultRecord {
   readonly #cluster: Cluster;
   readonly #path: string;
   #file: { readonly view: DataView; readonly bytes: Uint8Array; unmap(): void } | undefined;
-  /** The last record of the previous run. It is cleared once the replay has reached its position. */
+  /** The last record written before the restart. It is cleared once the replay has reached its log position. */
   #expectedRecord: ReturnType<typeof newestRecord>;
   #offset = FIRST_SLOT;
 
@@ -47,7 +47,7 @@ export class ResultRecord {
     try {
       this.#open();
     } catch (cause) {
-      const text = withFields`cannot record call results, so a log replay that produces other results will not be detected: path=${this.#path}: ${errorMessageOf(cause)}`;
+      const text = withFields`cannot record call results, so the member cannot detect whether a log replay produces different results: path=${this.#path}: ${errorMessageOf(cause)}`;
       onError(new AeronError('FILE_ACCESS', text, { category: 'WARN', cause }));
     }
   }
@@ -105,7 +105,7 @@ export class ResultRecord {
 
   #open(): void {
     const { files, mapper } = this.#cluster.aeron.platform;
-    // Delete the old record if this member diverged from the majority, because the replay should then differ.
+    // If this member had diverged from the majority, delete its record, because the replay is expected to differ.
     const hasDiverged = this.#cluster.hasDiverged();
     if (files.kind(this.#path) === 'file' && (hasDiverged || files.length(this.#path) !== FILE_LENGTH)) {
       files.deleteFile(this.#path);

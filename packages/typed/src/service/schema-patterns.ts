@@ -20,7 +20,7 @@ export interface PatternCheckOptions {
 const REPEATED_GROUP = /\)[*+{]/;
 /** The maximum number of lazy schemas to resolve per schema, because they can generate new ones indefinitely. */
 const MAX_LAZY_COUNT = 2000;
-/** The functions by which Valibot and Zod defer a part of a schema. */
+/** The names of the function properties in which Valibot and Zod keep the lazy parts of a schema. */
 const LAZY_KEYS: readonly PropertyKey[] = ['getter', 'shape'];
 /** Getters that are not evaluated. Zod's `defaultValue` would call the application's function. */
 const IGNORED_GETTERS: readonly PropertyKey[] = ['~standard', 'defaultValue'];
@@ -34,7 +34,7 @@ export async function checkPatterns(rules: Rules, { uncheckedPatterns = [] }: Pa
   }
   const skipped = new Set(uncheckedPatterns.map(String));
   const visited = new Set<unknown>();
-  // The newest version comes first, so that an error names that version if it still has the pattern.
+  // Check the newest version first, so that the error names that version if it still has the pattern.
   for (const each of versionsOf(rules).reverse()) {
     for (const [kind, name, schema] of schemasOf(each)) {
       for (const pattern of patternsOf(schema, visited)) {
@@ -55,7 +55,7 @@ export async function checkPatterns(rules: Rules, { uncheckedPatterns = [] }: Pa
   }
 }
 
-/** Lists all schemas that members run. A handler can pass a caller's string to any of them. */
+/** Lists all schemas that members evaluate, not only input schemas: a handler can pass user input to any of them. */
 function* schemasOf(rules: Rules): Generator<[kind: string, name: string, schema: unknown]> {
   for (const [kind, handlers] of Object.entries({
     command: rules.commands,
@@ -109,7 +109,7 @@ function* patternsIn(value: unknown, visited: Set<unknown>, deferred: (() => unk
   }
 }
 
-/** `instanceof` would miss a pattern from another realm, such as the sandbox of a test runner. */
+/** Avoids `instanceof`, which would miss a RegExp from another realm, such as a test runner's sandbox. */
 function isRegExp(value: unknown): value is RegExp {
   return Object.prototype.toString.call(value) === '[object RegExp]';
 }
@@ -127,7 +127,7 @@ interface ArkTypeNode {
   readonly references?: readonly { readonly kind: string; readonly resolution: ArkTypeNode }[];
 }
 
-/** Yields the patterns of an ArkType schema. Its JSON only names cyclic types, so aliases are followed separately. */
+/** Yields an ArkType schema's patterns. Its JSON refers to cyclic types only by name, so aliases are followed too. */
 function* arkTypeNodePatterns({ json, references }: ArkTypeNode, visited: Set<unknown>): Generator<RegExp> {
   yield* arkTypePatterns(json);
   for (const reference of Array.isArray(references) ? references : []) {

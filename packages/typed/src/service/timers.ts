@@ -21,7 +21,7 @@ const RESUME_TIMER_ID = -1;
  * the timers use up the disk reserve.
  */
 const RESUMED_PER_ENTRY = 8;
-/** The retry delay for a timer whose topic is full. 1 ms is added per existing timer, to avoid flooding the log. */
+/** The base retry delay for a timer whose topic is full. It grows by 1 ms per timer, to avoid flooding the log. */
 const CAPACITY_WAIT_MS = 1000;
 
 type TimerRunner = (name: string, input: unknown) => Execution;
@@ -82,7 +82,7 @@ function runOrPostpone(dependencies: RequestDependencies, timerId: number, run: 
     state.timers.set(timerId, timer, heapBytes);
     state.postponedTimers.add(timerId);
   } else if (execution.waitsForCapacity) {
-    // Reschedule the timer instead of postponing it, so that one full topic does not block all postponed timers.
+    // Reschedule the timer rather than add it to `postponedTimers`, where one full topic would block all the others.
     const deadline = deadlineOf(cluster, executor.nowMs + CAPACITY_WAIT_MS + state.timers.size);
     state.timers.set(timerId, timer, heapBytes);
     replies.request(() => cluster.scheduleTimer(timerId, deadline));

@@ -40,15 +40,15 @@ export class TopicCalls {
     this.#readers = new WaitingReaders(dependencies);
   }
 
-  /** How much of the quota for waiting reads is in use. */
+  /** How much of the quota for pending long-poll reads is in use. */
   get readerUsage(): Usage {
     return this.#readers.quotas.usage(RESOURCES.readers.limit);
   }
 
   applyCommand(session: ClientSession, client: RegisteredClient, name: BuiltInCommand, command: Command): Execution {
     const { id } = command;
-    // Reject a publish that a later publish has overtaken. That can happen if one leader rejects a publish, and a
-    // duplicate of it reaches the next leader.
+    // Reject a publish if a later one from the same client was already applied. That can happen if one leader rejects a
+    // publish, and a duplicate of it reaches the next leader.
     if (name === PUBLISH && id < client.lastPublishId) {
       return OUT_OF_ORDER;
     }
@@ -82,7 +82,7 @@ export class TopicCalls {
     return this.#listener.runTopicQuery(name, () => respondToBuiltIn(this.#dependencies, origin, name, input));
   }
 
-  /** Runs at the end of each entry, before its responses are sent. It dispatches due messages to workers. */
+  /** Runs at the end of each log entry, before its responses are sent. Dispatches deliverable messages to workers. */
   beforeResponses(): void {
     recordEntryTime(this.#dependencies.state.scalars, this.#dependencies.executor.nowMs);
     if (this.#dependencies.state.topics.dueWork.size > 0) {
@@ -91,7 +91,7 @@ export class TopicCalls {
     setTopicsTimer(this.#dependencies);
   }
 
-  /** Runs after the responses of an entry are sent. It serves the reads for which the entry added messages. */
+  /** Runs after a log entry's responses are sent. Completes the long-poll reads for which the entry added messages. */
   afterResponses(): void {
     if (this.#dependencies.state.topics.leaderEntries.due.length > 0) {
       offerLeaderEntries(this.#dependencies);

@@ -31,11 +31,11 @@ import { loadState, NO_VERSION, nextVersion } from './versions.ts';
 const SNAPSHOT_REQUEST_INTERVAL_NS = 100_000_000;
 /** The maximum message length that a term length of 1 MiB allows. */
 const MAX_SNAPSHOT_MESSAGE_LENGTH = 128 * 1024;
-/** The length of the secret, in 32-bit words. */
+/** The length of the random secret that the leader sends with the first service version, in 32-bit words. */
 const SECRET_WORDS = 4;
 /** The disk reserve to assume if the node has none, or if this container was not given the setting. */
 const DEFAULT_RESERVE_BYTES = 640 * 1024 ** 2;
-/** How far a list may exceed `MAX_LIST_LENGTH`: enough for its header and a longer `oldestPendingId`. */
+/** The bytes by which a batch of calls may exceed `MAX_LIST_LENGTH`, for its header and a longer `oldestPendingId`. */
 const LIST_SLACK_LENGTH = 192;
 
 const reserveSetting = settingsTable({ storageReserveBytes: directorySettings.rows.storageReserveBytes });
@@ -66,8 +66,8 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
   /** The components to close when the service stops. Empty if the start failed. */
   let closeables: readonly { close(): void }[] = [];
   /**
-   * Whether a snapshot is due. Set after an operator accepts a message loss. Also set after an upgrade, so that the
-   * next release can drop the old code.
+   * Whether a snapshot must be taken. Set after an operator accepts a message loss. Also set after an upgrade, so that
+   * the next release can drop the previous version's code.
    */
   let isSnapshotDue = false;
   let cluster: Cluster;
@@ -76,8 +76,8 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
   function run(): void {
     const announcer = new Announcer(cluster, state, options);
     /**
-     * Installs `doBackgroundWork` only while a snapshot or announcement is due, because having that method keeps the
-     * service from idling.
+     * Installs `doBackgroundWork` only while a snapshot or a version announcement is pending, because a service that
+     * has that method never idles.
      */
     const scheduleWork = (needsSnapshot: boolean): void => {
       const next = nextVersion(rules, state);
@@ -191,8 +191,8 @@ function offerFirstVersion(cluster: Cluster, rules: Rules, supportedLevels: Supp
 }
 
 /**
- * Decodes a client's message; undefined if it is invalid. An oversized list is invalid, because one valid command in it
- * could carry many invalid requests into the log.
+ * Decodes a client's message; undefined if it is invalid. An oversized batch of calls is invalid, because one valid
+ * command in it could carry many invalid requests into the log.
  */
 export function decodeMessage({ bytes }: AtomicBuffer, offset: number, length: number): unknown {
   const isLongList = length > MAX_LIST_LENGTH + LIST_SLACK_LENGTH && batchCallCount(bytes, offset, offset + length) > 1;
@@ -207,7 +207,7 @@ function decodeBounded(bytes: Uint8Array): unknown {
   if (bytes.length <= MAX_LIST_LENGTH + LIST_SLACK_LENGTH || !hasTooManyValues(bytes)) {
     return decode(bytes);
   }
-  const marker = bytes[0] as number; // a short array has its length in the four low bits
+  const marker = bytes[0] as number; // a MessagePack fixarray has its length in the four low bits
   const inputStart = skipPackedValues(bytes, 1, MAX_LIST_LENGTH, (marker & 0x0f) - 1);
   const otherFields =
     inputStart > MAX_LIST_LENGTH

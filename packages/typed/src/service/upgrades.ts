@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Activates the versions of a service, and raises the feature level. Each member announces what its code can run next,
- * and an upgrade starts when all voters have announced the same.
+ * Activates the versions of a service, and raises the feature level. Each member announces the next version and feature
+ * level that its code can run. An upgrade starts when the announcements of all voters match.
  */
 
 import type { ClientSession } from '@aeron/cluster';
@@ -32,8 +32,8 @@ export class Upgrades {
   #isMigrating = false;
 
   /**
-   * @param newest the newest version that this member's code has.
-   * @param endEntry ends the entry that started a migration. It is called when the migration is over.
+   * @param newest the newest service version in this member's code.
+   * @param endEntry finishes applying the log entry that started a migration. It is called when the migration ends.
    */
   constructor(dependencies: RequestDependencies, listener: RequestListener, newest: Rules, endEntry: () => void) {
     this.#dependencies = dependencies;
@@ -42,12 +42,12 @@ export class Upgrades {
     this.#endEntry = endEntry;
   }
 
-  /** A migration runs in steps. Until it ends, the entry that started it stays open, and no other entry is applied. */
+  /** A migration runs in steps. The log entry that started it is not complete until it ends, so later entries wait. */
   get isMigrating(): boolean {
     return this.#isMigrating;
   }
 
-  /** Each leader of a new cluster proposes a first version. Only the first proposal in the log takes effect. */
+  /** Each leader of a new cluster proposes the first service version. Only the first proposal in the log counts. */
   onFirstVersion(first: FirstVersion | undefined): void {
     const { cluster, state } = this.#dependencies;
     const { supportedLevels, scalars, tables } = state;
@@ -66,21 +66,21 @@ export class Upgrades {
     }
   }
 
-  /** A member announces which version and feature level its code can run next. */
+  /** Handles a member's announcement of the service version and feature level that its code can run next. */
   onAnnounce(session: ClientSession, { announcement, secret }: Announce): void {
     const { memberId, fromVersion, version, needsActivation, featureLevel } = announcement;
     const { cluster, state } = this.#dependencies;
     const { announcements, scalars } = state;
     const hasVersion = fromVersion === scalars.version && version > Math.max(fromVersion, scalars.failedVersion);
     if (session.keyRole === 'replica') {
-      return; // a standby announces too, but an upgrade does not wait for it
+      return; // a standby also announces its version, but an upgrade does not wait for standbys
     }
     // Only members may announce. A forged version would stop all members, now and on every replay of the log.
     if (secret !== scalars.memberSecret || checkPermission(this.#dependencies, session, 'announce').code !== null) {
       const problem = secret === scalars.memberSecret ? 'it is not from a member' : 'its secret is wrong';
       const details = `memberId=${memberId} clusterSessionId=${session.id} principal=${identityOf(session)}`;
-      // Use `asQuery`, so that this report does not count as a failure of the log entry. That would delay all responses
-      // until the members agree on the failure, and any client could trigger it.
+      // Use `asQuery`, so that this report does not count as a failure of the log entry. Such a failure delays all
+      // responses until the members agree on it, and any client could trigger this one.
       cluster.asQuery(() => cluster.reportFailure(`version announcement ignored: ${problem}: ${details}`));
     } else if (hasVersion || featureLevel > scalars.featureLevel) {
       const accepted = hasVersion ? announcement : { ...announcement, ...NO_VERSION, featureLevel };

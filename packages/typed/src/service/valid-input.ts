@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Runs the schema of a call or a timer on its input, within the limits that apply to it. */
+/** Validates the input of a call or a timer against its schema, with limits on size and time. */
 import {
   errorMessageOf,
   FrozenCopier,
@@ -18,8 +18,8 @@ import { reject } from '../machine/budgets.ts';
 const inputCopier = new FrozenCopier('handler');
 
 /**
- * Validates an input. `maxInputValues` is undefined for a timer. `host` is given only outside the log, and enables a
- * timeout for the schema. @throws Rejection INVALID_INPUT.
+ * Validates an input. `maxInputValues` is undefined for a timer. `host` enables a validation timeout, and is passed
+ * only when no log entry is being applied. @throws Rejection INVALID_INPUT.
  */
 export function validInputOf(
   { schema }: Handler,
@@ -36,9 +36,11 @@ export function validInputOf(
   }
 }
 
-/** Checks that the schema of a version that is not active yet finishes in time. @throws Rejection INVALID_INPUT. */
+/**
+ * Checks that validating `input` with an inactive version's schema does not time out. @throws Rejection INVALID_INPUT.
+ */
 export function requireWithinTimeout(host: Interrupter, schema: Schema, input: unknown, maxInputValues: number): void {
-  // The permissions of the inactive version can't be checked yet. So skip its schema for an input that gets no timeout.
+  // The inactive version's permissions can't be checked yet, so run its schema only if a timeout applies.
   if (!hasValidationTimeout(input)) {
     return;
   }
@@ -46,7 +48,7 @@ export function requireWithinTimeout(host: Interrupter, schema: Schema, input: u
     try {
       outputOf(schema, input, maxInputValues);
     } catch {
-      // Only the time matters, because the current version decides whether the input is valid.
+      // Ignore the error. Only the duration matters, because the active version decides whether the input is valid.
     }
   };
   try {

@@ -40,10 +40,10 @@ import { checkBuiltIn, checkRequest } from '../topics/service/built-in-commands.
 import { rejectionOfStep } from '../topics/service/sink-step.ts';
 import { DISK_FULL_TEXT, type RequestDependencies } from './executor.ts';
 
-/** The per-session rate limit for tolerated requests, which enter the log without any permission, such as a hello. */
+/** The per-session rate limit for requests that may enter the log without any permission, such as HELLO. */
 const TOLERATED_INTERVAL_NS = 1e9;
 const TOLERATED_BURST_COUNT = 8;
-/** The fraction of the disk reserve for one caller's consumer calls. Its other calls get an equal, separate share. */
+/** The fraction of the disk reserve that one caller's consumer calls may use. Its other calls get the same again. */
 const RESERVE_FRACTION = 1 / 32;
 
 export const INVALID_MESSAGE = failure(
@@ -52,7 +52,7 @@ export const INVALID_MESSAGE = failure(
 );
 
 const DISK_FULL = notLogged(failure('DISK_FULL', DISK_FULL_TEXT));
-/** The calls about consumers that can free disk space, because they allow retention to delete messages. */
+/** The built-in consumer calls that can free disk space, because they allow retention to delete messages. */
 const FREEING_ROWS: readonly CallRow[] = [BUILT_IN_CALLS['aeron.reset'], BUILT_IN_CALLS['aeron.dropConsumer']];
 const RATE_LIMITED = failure('LIMIT_REACHED', 'this session registers clients too often');
 
@@ -62,8 +62,8 @@ type ValidationDecision =
   /** The request needs no permission to enter the log. If it exceeds the rate limit, it gets `outcome` instead. */
   | { readonly kind: 'tolerated'; readonly outcome: Outcome }
   /**
-   * The request gets the response `outcome`, and needs no log entry. `outcome` is undefined for a late copy of a
-   * command and for an announcement, which get no response.
+   * The request gets the response `outcome`, and needs no log entry. `outcome` is undefined for a late duplicate of a
+   * command and for a rejected announcement, which get no response.
    */
   | { readonly kind: 'responded'; readonly outcome: Outcome | undefined }
   | { readonly kind: 'query'; readonly request: Request };
@@ -79,7 +79,7 @@ export class Validation {
   readonly #dependencies: RequestDependencies;
   readonly #newestRules: Rules;
   readonly #respondToQuery: QueryResponder;
-  /** The token bucket for each session's tolerated requests, stored as the time at which it is full again. */
+  /** Each session's token bucket for requests that need no permission, stored as the time when it is full again. */
   readonly #rateLimitNs = new WeakMap<ClientSession, number>();
   /**
    * The bytes that each caller added to the log while the disk was full. Consumer calls have a separate quota, so that
@@ -103,14 +103,14 @@ export class Validation {
     this.#reserveLog = { consuming: new CallerQuotas(), other: new CallerQuotas() };
   }
 
-  /** Whether a logged message should have been rejected. If so, the leader validates that caller's next messages. */
+  /** Whether a message in the log should have been rejected. If so, the leader validates its caller's next messages. */
   isInvalid(session: ClientSession, message: unknown): boolean {
     for (const { request, decision } of this.#decideAll(session, message)) {
       if (decision.kind === 'entitled') {
         return false;
       }
       if (request?.type === HELLO) {
-        // Count the hello as invalid if the permission `*` rejects the caller, so that the leader validates that
+        // Treat the HELLO as invalid if the caller fails the `*` permission check. The leader then validates that
         // caller's messages from the first command on.
         return !(
           this.#tryAcquireToken(session) && this.#dependencies.executor.checkCaller(identityOf(session)).code === null
@@ -135,7 +135,7 @@ export class Validation {
   validate(session: ClientSession, message: unknown, length: number, isDiskFull: boolean): boolean {
     const { replies } = this.#dependencies;
     const count = requestsOf(message).length;
-    // Don't charge a list to the disk reserve here. On a full disk, its calls are revalidated and charged one by one.
+    // Don't charge a batch to the disk reserve here. On a full disk, its calls are revalidated and charged one by one.
     const reserveBytes = count > 1 ? 0 : length + ENTRY_OVERHEAD_LENGTH;
     const responses: { readonly id: number | null; readonly outcome: Outcome | undefined }[] = [];
     for (const { id, request, decision } of this.#decideAll(session, message)) {
@@ -155,7 +155,7 @@ export class Validation {
       }
     }
     if (responses.length < count) {
-      // The checks ran out of work budget. Admit the message, because only a log entry can respond with NOT_STARTED.
+      // The checks exceeded `maxWork`. Let the message into the log, because only a log entry can return NOT_STARTED.
       return true;
     }
     for (const { id, outcome } of responses) {
@@ -229,15 +229,17 @@ export class Validation {
         isRetry: stored !== undefined || hasKey,
       };
     }
-    // Resend only small stored responses, to prevent amplification. For a large one, the caller gets the outcome
-    // "unknown".
+    // Resend only small stored responses, to prevent amplification attacks. Otherwise the outcome is reported as
+    // unknown.
     if (stored !== undefined && stored.length <= MAX_LIST_LENGTH) {
       return { kind: 'responded', outcome: unpackOutcome(stored) };
     }
     return { kind: hasKey ? 'tolerated' : 'responded', outcome: notLogged(outcome) };
   }
 
-  /** Returns the rejection for a request on a full disk, if any. Calls that need no space still use a log quota. */
+  /**
+   * Returns the rejection for a request on a full disk, if any. Allowed calls count against the caller's reserve quota.
+   */
   #rejectionAtFullDisk(
     session: ClientSession,
     request: Request | undefined,

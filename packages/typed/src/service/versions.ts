@@ -27,7 +27,7 @@ export interface NextVersion {
   readonly featureLevel: number;
 }
 
-/** A member that was rolled back announces this, which withdraws its previous announcement. */
+/** A member whose code was rolled back announces this value, which withdraws its previous announcement. */
 export const NO_VERSION: NextVersion = {
   fromVersion: 0,
   version: 0,
@@ -49,13 +49,13 @@ export function nextVersion(newest: Rules, { supportedLevels, scalars }: Service
   return { fromVersion, version, schemaHash: schemaHashOf(next), needsActivation, featureLevel };
 }
 
-/** The announcements that name a version of the service. The others name only a feature level. */
+/** Returns the announcements that contain a service version, and omits those that contain only a feature level. */
 export function announcedVersions({ announcements }: ServiceState): Announcement[] {
   const all = Array.from(announcements.values(), ({ announcement }) => announcement);
   return all.filter(({ version }) => version !== NO_VERSION.version);
 }
 
-/** The highest feature level that all voters announced; 0 if one announced none or has a different voter list. */
+/** The highest feature level that all voters announced; 0 if any voter announced no level or a different voter list. */
 export function agreedLevel({ voterIds }: Announcement, all: readonly Announcement[]): number {
   const matching = all.filter((other) => other.voterIds.join() === voterIds.join());
   const levels = voterIds.map((id) => matching.find(({ memberId }) => memberId === id)?.featureLevel ?? 0);
@@ -72,8 +72,9 @@ export function isAgreed(latest: Announcement, all: readonly Announcement[]): bo
 }
 
 /**
- * Loads a snapshot, and checks that the code declares all that is stored in it. The schema hash covers the names of
- * commands, timers, unique indexes and topics. Tables are compared by name, so that an empty one can be dropped.
+ * Loads a snapshot, and checks that the code declares everything that the snapshot contains. The schema hash covers the
+ * names of commands, timers, unique indexes and topics. Tables are checked separately, by name, so that the code may
+ * drop an empty table.
  *
  * @throws AgentTerminationError with advice for the operator.
  */

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A map that behaves as a `Map` does, and has ordered indexes. It consists of B-trees that share their nodes with their
- * copies. So the time of each operation, even of a copy, grows at most with the logarithm of the size. See
- * docs/internals/typed-services.md#state.
+ * copies. So each operation, including a copy, takes at most O(log n) time. See docs/internals/typed-services.md#state.
  */
 
 import { fail } from '@aeron/core/internal';
@@ -29,10 +28,10 @@ const NODE_SIZE = 128;
 /**
  * A key with its value. An entry is immutable.
  *
- * `Entry` is a class and not an object literal because of V8's pretenuring: once most objects of a literal have
- * survived, V8 allocates all of them in the old generation. The entries of rows that change often would then leave
- * holes between the entries that stay, and on Node 24 those holes nearly double the heap. V8 does not pretenure the
- * objects of a constructor.
+ * `Entry` is a class and not an object literal because of V8's pretenuring: once most objects from one literal have
+ * survived garbage collection, V8 allocates all further ones in the old generation. The entries of rows that change
+ * often would then leave holes between the entries that stay, and on Node 24 those holes nearly double the heap. V8
+ * does not pretenure the objects of a constructor.
  */
 export class Entry<Key = TableKey, Value = unknown> {
   declare readonly key: Key;
@@ -50,7 +49,7 @@ export class Entry<Key = TableKey, Value = unknown> {
   }
 }
 
-/** An entry, or a search position between entries, of which only the first `fieldCount` fields are compared. */
+/** An entry, or a search position between entries. A search position compares only the first `fieldCount` fields. */
 type IndexPosition = Pick<Entry, 'value' | 'order'> & { readonly fieldCount?: number };
 type Row = Readonly<Record<string, TableKey>>;
 type Field = { readonly name: string; readonly sign: 1 | -1 };
@@ -85,7 +84,7 @@ export class Index {
     }
   }
 
-  /** For a unique index, finds an entry with another key whose indexed fields equal those of `value`. */
+  /** For a unique index, finds an entry that has the same indexed fields as `value` but a different key. */
   findConflict(key: TableKey, value: unknown): Entry | undefined {
     if (!this.spec.isUnique || !this.#covers(value)) {
       return undefined;
@@ -191,7 +190,9 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
     return [before, new Entry(before?.key ?? key, value, before?.order ?? this.#nextOrder++, heapBytes)];
   }
 
-  /** Replaces an entry; either argument may be undefined. Swapping them undoes the change, even a partial one. */
+  /**
+   * Replaces an entry; either argument may be undefined. A call with swapped arguments undoes even a partial change.
+   */
   replace(before: Entry<Key, Value> | undefined, after: Entry<Key, Value> | undefined): void {
     this.heapBytes += (after?.heapBytes ?? 0) - (before?.heapBytes ?? 0);
     if (after !== undefined) {

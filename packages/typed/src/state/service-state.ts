@@ -85,10 +85,10 @@ export class ServiceState {
   /** The feature levels that this member can run. This field is not replicated. */
   readonly supportedLevels: SupportedLevels;
   readonly scalars = {
-    /** 0 until the first version is active. It is first in a snapshot, because it determines how to read the rest. */
+    /** 0 until a service version is active. A snapshot stores this field first, because it determines the format. */
     featureLevel: 0,
     isFeatureLevelHeld: false,
-    /** 0 until the first version is active. */
+    /** The active service version; 0 until the first one is activated. */
     version: 0,
     /** The schema hash with which the version was activated. */
     schemaHash: '',
@@ -96,9 +96,7 @@ export class ServiceState {
     failedVersion: 0,
     /** A secret that the first leader chose. A member's announcement must contain it. Never send it to a client. */
     memberSecret: '',
-    /**
-     * The hash of the changes, results, events and timers of all handlers so far, and of the messages of all topics.
-     */
+    /** A running hash of all handlers' table changes, results, events and timers, and of all topics' messages. */
     resultHash: 0,
     heapBytes: 0,
     diskBytes: 0,
@@ -128,9 +126,9 @@ export class ServiceState {
   readonly timers = new OrderedMap<number, StoredTimer>();
   /** The ids of the timers that are due and wait for disk space, oldest first. */
   readonly postponedTimers = new Set<number>();
-  /** The announcements by member id. One is removed when its session closes or its member withdraws it. */
+  /** The version announcements by member id. Each is removed when its session closes or its member withdraws it. */
   readonly announcements = new Map<number, { readonly sessionId: number; readonly announcement: Announcement }>();
-  /** The HELLO requests that wait for the first version, by session id. */
+  /** The HELLO requests that wait until the first service version is active, by session id. */
   readonly earlyHellos = new Map<number, Hello>();
 
   constructor(files: TopicFiles, supportedLevels = SUPPORTED_LEVELS) {
@@ -223,7 +221,7 @@ export class ServiceState {
       case 'earlyHellos':
         return (sessionId, fields) => {
           const hello = decodeRequest(fields);
-          assert(hello?.type === HELLO, 'the snapshot has another request in place of a hello');
+          assert(hello?.type === HELLO, 'the snapshot contains a request of another type where a HELLO is expected');
           this.earlyHellos.set(sessionId, hello);
         };
       case 'clients':
@@ -258,7 +256,7 @@ export interface RegisteredClient {
   timeMs: number;
   /** The command id of the client's latest publish. Lower ids are rejected, to keep its messages in order. */
   lastPublishId: number;
-  /** The stored outcomes of the client's commands. A command's id is both the key and the rank of its record. */
+  /** The stored outcomes of the client's commands. The queue uses the command id both for lookup and for ordering. */
   readonly responses: RecordQueue;
 }
 
@@ -279,7 +277,7 @@ class RegisteredClients {
    * The client ids of each identity, in the same order as `#clients`, for finding an identity's idle clients quickly.
    */
   readonly #idsByIdentity = new Map<string, Set<number>>();
-  /** The most recently active client, which need not be moved to the end of the order again. */
+  /** The most recently active client. It is already last in `#clients`, so further activity need not move it. */
   #lastActive: RegisteredClient | undefined;
 
   constructor(work: WorkMeter) {
@@ -314,7 +312,7 @@ class RegisteredClients {
   add(clientId: number, identity: string, secret: number, timeMs: number): RegisteredClient {
     const client = { identity, secret, oldestPendingId: 0, timeMs, lastPublishId: 0, responses: new RecordQueue() };
     this.#append(clientId, client);
-    // Charge each client to the quota even without responses, which bounds the number of clients.
+    // A client counts against the quota even if it has no responses. This bounds the number of clients.
     this.quotas.add(identity, QUEUE_OVERHEAD);
     return client;
   }
@@ -325,7 +323,10 @@ class RegisteredClients {
     return client?.secret === secret && client.identity === identity ? client : undefined;
   }
 
-  /** Records a client's activity, and drops the responses that it acknowledged. @returns undefined if it is unknown. */
+  /**
+   * Records a client's activity, and drops the responses that it acknowledged. @returns undefined for an unknown
+   * client.
+   */
   onCommand(clientId: number, identity: string, secret: number, oldestPendingId: number, nowMs: number) {
     const client = this.find(clientId, identity, secret);
     if (client === undefined) {
@@ -337,7 +338,7 @@ class RegisteredClients {
     }
     client.timeMs = nowMs;
     client.oldestPendingId = Math.max(client.oldestPendingId, oldestPendingId);
-    // Drop responses in FIFO order. If a client's command ids are out of order, some just stay in its quota longer.
+    // Drop responses in FIFO order. If command ids are out of order, some responses merely use the quota for longer.
     const { responses } = client;
     const { memoryLength } = responses;
     for (let remaining = MAX_DROPS_PER_STEP; remaining > 0 && responses.dropOldest(oldestPendingId); remaining--) {
@@ -362,9 +363,9 @@ class RegisteredClients {
   }
 
   /**
-   * If this identity's quota is full, evicts clients in LRU order. First, while memory is low overall, it evicts any
-   * client that has been idle for more than `keyTtlMs`. Then it evicts this identity's clients until the quota has
-   * capacity.
+   * If this identity's quota is full, evicts clients in LRU order. First, while the total response memory is nearly
+   * full, it evicts any client that has been idle for more than `keyTtlMs`. Then it evicts this identity's clients
+   * until the quota has capacity.
    */
   trim(identity: string, nowMs: number, { responseMemoryBytes: limit, keyTtlMs }: ServiceLimits): void {
     const { quotas } = this;
@@ -380,7 +381,10 @@ class RegisteredClients {
   }
 
   #requireClient(clientId: number): RegisteredClient {
-    return this.#clients.get(clientId) ?? fail(`a client is listed, but does not exist: clientId=${clientId}`);
+    return (
+      this.#clients.get(clientId) ??
+      fail(`a referenced client is missing from the client registry: clientId=${clientId}`)
+    );
   }
 
   #removeWhile(clientIds: Iterable<number>, shouldContinue: (client: RegisteredClient) => boolean): void {

@@ -15,12 +15,12 @@ import type { RowLoader, Section } from '../machine/sections.ts';
 import { type Entry, Index, OrderedMap } from './ordered-map.ts';
 
 const MAX_ROW_LENGTH = 16 * 1024 ** 2;
-/** The heap overhead of a row. It must be the same on all members, so it always assumes two indexes. */
+/** The heap overhead of a row. All members must use the same value, so it assumes that each table has two indexes. */
 const ROW_LENGTH = 144;
 const MAX_KEY_LENGTH = 64 * 1024;
 const ROWS_PER_INDEX_STEP = 2000;
 const BOUND_NAMES = ['gt', 'gte', 'lt', 'lte', 'reverse'];
-/** An argument list of 64 KiB, with which `change` probes for free stack. V8 needs 40 KiB to compile a function. */
+/** `change` passes these 64 KiB of arguments to test for free stack space. V8 needs 40 KiB to compile a function. */
 const STACK_PROBE = Array<number>(8192).fill(0);
 const CHANGES_PER_PROBE = 16;
 const copier = new FrozenCopier('state', updateCrc32);
@@ -42,7 +42,7 @@ export class TableStore {
   /** The heap size of all rows, in bytes. */
   heapBytes = 0;
   readonly #tables = new Map<string, ManagedTable>();
-  /** The end of the undo log. */
+  /** The newest entry of the undo log. */
   #lastChange: Change | undefined;
   #changeCount = 0;
   #isOpen = false;
@@ -51,7 +51,7 @@ export class TableStore {
     this.work = work;
   }
 
-  /** Returns the tables with these names, in the form in which handlers get them. */
+  /** Returns the tables with these names, as the frozen object that handlers receive. */
   view(names: Iterable<string>): Readonly<Record<string, ManagedTable>> {
     return Object.freeze(Object.fromEntries(Array.from(names, (name) => [name, this.#table(name)])));
   }
@@ -122,8 +122,9 @@ export class TableStore {
   }
 
   /**
-   * Applies one change, and adds it to the undo log. It periodically probes the stack first, so that runaway recursion
-   * overflows in the probe and not in the middle of a change, which would corrupt the trees.
+   * Applies one change, and adds it to the undo log. Every few changes, it first tests for free stack space. Runaway
+   * recursion then overflows the stack in that test, and not in the middle of a change, which would corrupt the
+   * B-trees.
    */
   change(rows: Rows, hash: number, before: Entry | undefined, after?: Entry): void {
     if (++this.#changeCount % CHANGES_PER_PROBE === 0) {
@@ -254,7 +255,7 @@ class ManagedTable {
     return this.range(indexName, prefix, bounds).next().value;
   }
 
-  /** Adds a row of a snapshot. */
+  /** Adds a row that was read from a snapshot. */
   load(key: TableKey, row: unknown): void {
     const storedKey = copier.copy(key, 'key', MAX_KEY_LENGTH);
     const keyLength = copier.heapBytes;
@@ -264,7 +265,7 @@ class ManagedTable {
     this.#store.heapBytes += heapBytes;
   }
 
-  /** Adds an index in steps, unless the table has it. The rows must not change in the meantime. */
+  /** Builds an index in steps, unless it already exists. The rows must not change in the meantime. */
   *build(name: string, spec: IndexSpec): Generator<void> {
     const index = new Index(spec);
     let count = 0;

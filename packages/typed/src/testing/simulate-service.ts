@@ -19,7 +19,7 @@ import { checkPatterns, type PatternCheckOptions } from '../service/schema-patte
 import { serviceOfRules } from '../service/typed-service.ts';
 import type { TableStore } from '../state/tables.ts';
 
-/** A batch of this length fits into one message at the simulation's small term length. */
+/** The batch size in bytes. It is small enough for one message, given the simulation's small term length. */
 const BATCH_LENGTH = 4096;
 const WAIT_MS = 60_000;
 const MAX_STEP_PAUSE_MS = 100;
@@ -36,7 +36,8 @@ export interface ServiceSimulationOptions<S extends Shape>
   /** An earlier release. The members start with it, and are upgraded to `service` one by one during the faults. */
   readonly upgradeFrom?: Definition | undefined;
   /**
-   * The action that each client repeats. A `CallError` ends only that step. `index` counts the steps of all clients.
+   * The action that each client repeats. A `CallError` aborts only the current step. `index` counts the steps of all
+   * clients.
    */
   readonly step?: (client: ServiceClient<S>, random: SeededRandom, index: number) => Promise<unknown>;
   /** Throws if the state is wrong. It runs on each member after each command, timer and migration. */
@@ -47,21 +48,21 @@ export interface ServiceSimulationOptions<S extends Shape>
 
 /** The context that a script of {@link simulateService} receives. */
 export interface ServiceSimulation<S extends Shape> {
-  /** Nodes, network and time. */
+  /** Controls the simulated nodes, the network and the time. */
   readonly cluster: SimulatedCluster;
   /**
-   * Connects a client, by default with the credentials of the members. It need not be closed.
+   * Connects a client, by default with the credentials of the members. You need not close it.
    *
-   * @throws as the function `connect`.
+   * @throws the same errors as the function `connect`.
    */
   connect(options?: ClusterConnectOptions): Promise<ServiceClient<S>>;
   /**
    * Like `connect`, for a client that reads from a standby. See `cluster.addNode`.
    *
-   * @throws as the function `connectStandby`.
+   * @throws the same errors as the function `connectStandby`.
    */
   connectStandby(node: SimulatedNode, options?: ClusterConnectOptions): Promise<StandbyClient<S>>;
-  /** Kills a member, and starts it with this release. */
+  /** Kills a member, and restarts it with the given release of the service. */
   deploy(node: SimulatedNode, release: Definition): void;
 }
 
@@ -69,14 +70,14 @@ export interface ServiceSimulation<S extends Shape> {
  * Runs a typed service on a cluster with virtual time, network and disks. See the guide `typed/services.md`.
  *
  * @param script runs in place of the random faults and steps.
- * @throws SimulationFailure as `simulate`, and if the invariant, a step or `verify` throws; ConfigurationError for a
- * schema with a regular expression that backtracks exponentially.
+ * @throws SimulationFailure in the same cases as `simulate`, and if the invariant, a step or `verify` throws;
+ *   ConfigurationError for a schema with a regular expression that backtracks exponentially.
  */
 export async function simulateService<S extends Shape>(
   options: ServiceSimulationOptions<S>,
   script = (simulation: ServiceSimulation<S>): Promise<unknown> => runRandomScenario(simulation, options),
 ): Promise<SimulationReport> {
-  // All further options are those of `simulate`, which checks them.
+  // The remaining options are passed to `simulate`, which validates them.
   const {
     service,
     upgradeFrom = service,

@@ -18,7 +18,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow<TypedToolCall>>> = {
   compare: {
     group: 'Inspect a typed service',
     usage: '<new-service> [deployed-service]',
-    doc: 'Replays the stored log of a typed service with new code, and reports the first difference.',
+    doc: 'Replays the stored log of a typed service with new code, and reports the first difference from the original results.',
     options: ['archiveDirectoryName', 'scratchDirectoryName', 'pointId', 'fromPosition', 'to'],
     takesPoints: true,
     run: compare,
@@ -38,7 +38,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow<TypedToolCall>>> = {
   },
   'finalize-feature-level': {
     group: 'Operate a typed service',
-    doc: 'Lets the feature level rise. After that, the members cannot roll back to a release that does not support the new level.',
+    doc: 'Unpins the feature level so that it can rise. After that, the members cannot roll back to a release that does not support the new level.',
     options: ['timeoutNs'],
     run: withMark((context) => holdFeatureLevel(context, false)),
   },

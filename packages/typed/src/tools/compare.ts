@@ -86,7 +86,7 @@ function differenceOf(
   const isSameOutcome = formatJson(deployedValue?.outcome) === formatJson(newValue?.outcome);
   const rest =
     row === '' && deployedValue !== undefined && isSameOutcome
-      ? '\n  Its events or timers differ, or the order of its changes.'
+      ? '\n  The call differs in its events, its timers or the order of its changes.'
       : row;
   return `the first difference is at logPosition=${service.cluster.logPosition}${calls}${rest}`;
 }
@@ -108,7 +108,7 @@ function firstDifferentRow(deployed: ReplayedService, service: ReplayedService):
   return '';
 }
 
-/** Runs the versions that the cluster has not activated yet. @throws AeronError CLUSTER if a migration fails. */
+/** Runs the migrations of the versions that are not active yet. @throws AeronError CLUSTER if a migration fails. */
 function dryRunMigrations(
   { platform, print }: ClusterToolContext,
   { cluster, state }: ReplayedService,
@@ -133,7 +133,7 @@ function dryRunMigrations(
     if (outcome.code !== null) {
       throw new AeronError(
         'CLUSTER',
-        withFields`the migration fails on these rows: version=${rules.version} code=${outcome.code}: ${failureMessage(outcome)}`,
+        withFields`the migration fails on the replayed data: version=${rules.version} code=${outcome.code}: ${failureMessage(outcome)}`,
       );
     }
     print(

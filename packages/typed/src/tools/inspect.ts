@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `inspect`: the tables of a typed service at any retained position, or its past calls. */
+/** The command `inspect`. It prints a typed service's past calls, or its tables at any retained log position. */
 
 import { type ClusterToolContext, type ReplayStart, StoredLog, toPositionOf } from '@aeron/cluster/internal-tool';
 import { AeronError, ConfigurationError, EXIT_SUCCESS, type Files, withFields } from '@aeron/core/internal';
@@ -35,7 +35,7 @@ export async function inspect(context: TypedToolCall, args: readonly string[]): 
       }
       return service.cluster.logPosition;
     };
-    // Replay past the requested position to the next stored hash, which proves that the cluster ran this code.
+    // Replay past the requested position up to the next stored hash, to verify that the cluster ran the same code.
     for (const entry of storedLog.entries(start.logPosition)) {
       shownPosition ??= entry.position > toPosition ? finish() : undefined;
       if (shownPosition !== undefined && recordedHashes.verifiedPosition >= shownPosition) {
@@ -142,14 +142,14 @@ export function formatJson(value: unknown): string {
 
 export interface HashMismatch {
   readonly text: string;
-  /** The snapshot whose hash differs. Undefined if the differing hash is the one that the member recorded. */
+  /** The snapshot whose hash differs. Undefined if the differing hash is in the member's results file. */
   readonly snapshot: ReplayStart | undefined;
 }
 
 export class RecordedHashes {
   /** The position up to which the replay's results are verified. */
   verifiedPosition: number;
-  /** The hash of the results that the member stored last. A backup has none. */
+  /** The newest record in the member's results file. Undefined for a backup, which has no such file. */
   readonly #storedRecord: ReturnType<typeof newestRecord>;
   readonly #snapshots: ReadonlyMap<number, ReplayStart>;
 

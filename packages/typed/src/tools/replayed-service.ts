@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A typed service that applies a stored log, without a driver, an archive or other members. See
+ * Runs a typed service offline by applying a stored log, without a driver, an archive or other members. See
  * docs/internals/typed-services.md#versions.
  */
 import type { StoredMessage } from '@aeron/archive/internal';
@@ -47,7 +47,7 @@ export interface PastCall extends Call, Pick<Execution, 'outcome' | 'isDuplicate
   readonly resultHash: number;
 }
 
-/** The newest version of the service that a module exports. @throws AeronError INVALID_ARGUMENT. */
+/** Imports a module, and returns the rules of its newest service version. @throws AeronError INVALID_ARGUMENT. */
 export async function importRules(call: ClusterToolContext, path: string): Promise<Rules> {
   const file = serviceModuleOf(call, path);
   const load = async (specifier: string) => ({ all: await importService(specifier) });
@@ -64,7 +64,7 @@ export async function importRules(call: ClusterToolContext, path: string): Promi
   return newest;
 }
 
-/** Whether `other` is `rules` itself or one of its predecessors, which a module may export too. */
+/** Whether `other` is `rules` itself or an earlier version of it. A module may export earlier versions too. */
 function isSuccessorOf(rules: Rules, other: Rules): boolean {
   if (rules.version > other.version) {
     return true;
@@ -92,7 +92,7 @@ export async function withServices<Result>(
     return service.start(rules, at);
   };
   const run = () => action(start);
-  // Replay in an unsampled span, so that past calls are not exported again if the module has set up tracing.
+  // Replay inside an unsampled span, so that a module with tracing does not export spans for past calls again.
   const tracer = hasContext() ? currentTracer() : undefined;
   try {
     return await (tracer?.startActiveSpan('replay', {}, parentOf(undefined, false), run) ?? run());
@@ -107,7 +107,7 @@ export async function withServices<Result>(
 export class ReplayedService {
   readonly state: ServiceState;
   readonly files: ReplayedFiles;
-  /** A stub of the container. The timers and messages that the service requests are already in the log. */
+  /** A stub of the service container. It can ignore requests for timers and messages, which are already in the log. */
   readonly cluster = {
     logPosition: 0,
     time: 0,
@@ -171,7 +171,7 @@ export class ReplayedService {
     return this.#requests.rules;
   }
 
-  /** @throws AgentTerminationError if the code does not have the version of the snapshot. */
+  /** @throws AgentTerminationError if the code lacks the service version that wrote the snapshot. */
   async start(newest: Rules, { logPosition, time, readSnapshot }: ReplayStart): Promise<this> {
     const { cluster, state } = this;
     Object.assign(cluster, { logPosition, time });
@@ -206,7 +206,7 @@ export class ReplayedService {
     return this;
   }
 
-  /** Applies an entry. @returns its commands and timers. @throws AgentTerminationError if a version is missing. */
+  /** Applies a log entry. @returns the calls that it ran. @throws AgentTerminationError if the code lacks a version. */
   async apply(entry: StoredMessage): Promise<PastCall[]> {
     const { platform, signal } = this.#toolContext;
     this.#calls = [];

@@ -44,7 +44,7 @@ export function holdFeatureLevel(context: ClusterToolContext, isHeld: boolean): 
   });
 }
 
-/** Connects to the service, and runs `use`. `method` is the equivalent client method, for the error message. */
+/** Connects to the service, and runs `use`. `method` names the client method that an error suggests instead. */
 function withService(
   context: ClusterToolContext,
   method: string,
@@ -84,7 +84,7 @@ function withService(
       if (isAeronError(error, 'AUTHENTICATION_REJECTED')) {
         return fail(
           context,
-          `the cluster has an authenticator, and the tool has no credentials. Call ${method} on a client`,
+          `the cluster has an authenticator, and the tool has no credentials. Instead, call ${method} from a client that has credentials`,
         );
       }
       throw error;

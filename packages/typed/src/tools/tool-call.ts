@@ -4,7 +4,7 @@ import { clusterToolSettings } from '@aeron/cluster/internal';
 import type { ClusterToolContext } from '@aeron/cluster/internal-tool';
 import { integer, type SettingsConfig, settingsTable } from '@aeron/core/internal';
 
-/** Every setting of aeron-typed: those of cluster-tool, and one more. */
+/** The settings of aeron-typed: those of cluster-tool, plus `fromPosition`. */
 export const typedToolSettings = settingsTable({
   ...clusterToolSettings.rows,
   fromPosition: integer({

@@ -10,14 +10,14 @@ import type { CallError } from '@aeron/service-protocol/internal';
 import { GATEWAY_LIMITS } from '../config/limits.ts';
 import { rejection } from './rejection.ts';
 
-/** A caller may use at most three times the remaining free capacity: three quarters of the limit if it is alone. */
+/** A caller may use at most three times the capacity that is still free. A lone caller thus gets 3/4 of the limit. */
 const USED_PER_FREE = 3;
 /** The fraction of capacity that is kept free, so that new connections can authenticate. */
 const FREE_FRACTION = 1 / 16;
 
-/** A WebSocket or an HTTP request. */
+/** A WebSocket or an HTTP request that uses a part of its caller's quota. */
 export interface QuotaHolder {
-  /** Immediately frees all of the holder's resources. The holder is already removed from the quota. */
+  /** Immediately frees all of the holder's resources. Its usage has already been subtracted from the quota. */
   evict(reason: CallError): void;
 }
 
@@ -40,8 +40,8 @@ export class GatewayQuotas {
   }
 
   /**
-   * Adds `amount`, which may be negative, to a holder. When capacity is low, evicts holders that belong to callers with
-   * a higher usage.
+   * Charges `amount`, which may be negative, to a holder. When capacity is low, evicts holders that belong to callers
+   * with a higher usage.
    * @throws CallError LIMIT_REACHED, in which case nothing is added.
    */
   add(caller: string, holder: QuotaHolder, amount: number): void {
@@ -109,7 +109,7 @@ export class OpenRateLimiter {
     this.#burstCount = burstCount;
   }
 
-  /** @throws CallError LIMIT_REACHED. */
+  /** Counts one session open or token renewal. @throws CallError LIMIT_REACHED. */
   count(caller: string): void {
     const count = (this.#counts.get(caller) ?? 0) + 1;
     if (count > Math.max(this.#burstCount, GATEWAY_LIMITS.opensPerSecond)) {

@@ -19,7 +19,7 @@ import { WatchedFiles } from './watched-files.ts';
 const REFRESH_MS = 60_000;
 /** The minimum interval between JWKS fetches, so that tokens with unknown keys can't flood the provider. */
 const COOLDOWN_MS = 2000;
-/** The timeout for a JWKS fetch during verification. A thin client soon disconnects from an unresponsive gateway. */
+/** How long token verification waits for a JWKS fetch. It is short, since thin clients drop a slow gateway. */
 const MAX_WAIT_MS = 3000;
 
 export interface ProviderKeys {
@@ -49,9 +49,9 @@ export function providerKeys(jwks: string, onError: OnError): ProviderKeys {
 }
 
 /**
- * Verifies a token with each key that fits its header. Several keys fit if the token has no `kid`.
+ * Verifies a token with each key that matches its header. Several keys can match if the token has no `kid`.
  *
- * @throws TransientRejection if none of them signed it; the errors of the library.
+ * @throws TransientRejection if none of them signed the token; also the errors of the `jose` library.
  */
 export async function verifyWithAny(
   token: string,
@@ -104,7 +104,7 @@ class FetchedKeys implements ProviderKeys {
 
   refresh(): Promise<boolean> {
     const timeout = () => sleep(MAX_WAIT_MS, false, { ref: false });
-    // At startup, join the first fetch, so that clients that connect together don't wait for the cool-down.
+    // At startup, wait for the fetch in progress, so that clients connecting together are not delayed by `COOLDOWN_MS`.
     if (!this.#keys.fresh && this.#fetchPromise !== undefined) {
       return Promise.race([this.#fetchPromise, timeout()]);
     }

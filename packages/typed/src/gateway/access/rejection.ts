@@ -11,7 +11,7 @@ export function rejection(code: CallErrorCode, text: string): CallError {
   return new CallError(code, text, { outcome: 'not-applied' });
 }
 
-/** Rejects a token for a reason that is not the caller's fault. A thin client retries. */
+/** A token rejection that is temporary and not the caller's fault. A thin client retries after it. */
 export class TransientRejection extends CallError {
   readonly reason: TransientReason;
 
@@ -32,7 +32,7 @@ export function asCallError(thrown: unknown, onError: OnError): CallError {
   });
 }
 
-/** The error's text without code and outcome. It is truncated, because it may quote client input. */
+/** Returns the error's message without its code and outcome, truncated because it may quote client input. */
 export function rejectionMessage({ text }: CallError): string {
   return text.slice(0, MAX_TEXT_LENGTH);
 }

@@ -22,7 +22,7 @@ export interface SocketState {
   deadlineMs: number;
 }
 
-/** Identifies a connection by its addresses, which are the only public link from a TLS socket to its TCP socket. */
+/** Identifies a connection by its addresses, because Node's public API has no link from a TLS to its TCP socket. */
 const socketKeyOf = (socket: Socket): string => `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress}`;
 
 /** The network of an address: the IPv4 address itself, or the IPv6 /64 prefix, which one host may own entirely. */
@@ -43,7 +43,7 @@ export class Sockets {
   /** Registers a new connection. @returns false if an unused connection had to be closed to free a slot. */
   add(socket: Socket): boolean {
     if (socket.remoteAddress === undefined) {
-      socket.destroy(); // the peer has reset it already
+      socket.destroy(); // the peer has already reset the connection
       return true;
     }
     const key = socketKeyOf(socket);
@@ -54,7 +54,7 @@ export class Sockets {
     this.#addUnused(socketState, GATEWAY_LIMITS.arrivalMs);
     socket.on('close', () => {
       this.#drop(socketState);
-      // Node does not tell a pipelined request that its socket has closed.
+      // Node does not notify pipelined requests when their socket closes, so do it here.
       socketState.requests.forEach((request) => void request.onClose());
     });
     if (this.#states.size <= this.#maxCount) {

@@ -26,18 +26,28 @@ import { type ProviderKeys, providerKeys, verifyWithAny } from './provider-keys.
 import { asCallError, type OnError, rejection, TransientRejection } from './rejection.ts';
 import { WatchedFiles } from './watched-files.ts';
 
-/** The prefix for an identity provider's users. Key names have no colon, so the two can't collide. */
+/**
+ * The prefix of the caller name of an identity provider's user. Key names contain no colon, so the names never collide.
+ */
 const USER_PREFIX = 'user:';
 /** The accepted signature algorithms. All are asymmetric, which prevents key confusion attacks. */
 const ALGORITHMS = ['EdDSA', 'Ed25519', ...['RS', 'PS', 'ES'].flatMap((kind) => [256, 384, 512].map((n) => kind + n))];
-/** How far the clock of an issuer may be ahead. This applies only to the claim `nbf`. The expiry is checked exactly. */
+/** How far a token issuer's clock may be ahead of this one. Applies only to the `nbf` claim, not to the expiry. */
 const CLOCK_TOLERANCE_S = 60;
-/** Concurrent signature checks per network. One would be too slow for many clients behind the same address. */
+/**
+ * The maximum concurrent signature checks per client network. More than 1, because many clients may share an address.
+ */
 const CHECKS_PER_NETWORK = 8;
-/** Limits the JWT header, which is parsed before verification and takes far more memory once parsed. */
+/**
+ * The maximum number of JSON values in a JWT header. The header is parsed before the token is verified, and parsed
+ * values take far more memory than their text.
+ */
 const MAX_HEADER_VALUES = 32;
 const MAX_CACHED_COUNT = 1024;
-/** The maximum number of tokens that wait for a key refresh. Any client can send such a token and disconnect. */
+/**
+ * The maximum number of tokens with an unknown key that may wait for the keys to be reloaded. The limit is needed
+ * because any client can send such a token and then disconnect.
+ */
 const MAX_WAITING_COUNT = 256;
 /** The claims that can name the audience, in order of precedence. Some providers' access tokens have no `aud`. */
 const AUDIENCE_CLAIMS = ['aud', 'client_id', 'azp'];
@@ -46,14 +56,14 @@ const AUDIENCE_CLAIMS = ['aud', 'client_id', 'azp'];
 export interface VerifiedToken {
   readonly token: string;
   readonly caller: string;
-  /** In ms since the Unix epoch. */
+  /** The token's expiry time, in ms since the Unix epoch. */
   readonly expiresMs: number;
   readonly id?: string | undefined;
-  /** The public key in the peers file whose holder signed the token. Undefined for a token of the identity provider. */
+  /** The signer's public key, as listed in the peers file. Undefined if the identity provider issued the token. */
   readonly key?: string | undefined;
 }
 
-/** The holder of a token: a WebSocket or an HTTP request. */
+/** A WebSocket connection or an HTTP request that presents a token. */
 export interface Bearer {
   /** The remote address of the socket. */
   readonly address: string;
@@ -95,11 +105,9 @@ export class Tokens {
   #waitingCount = 0;
   /** Resumes the verifications that wait for `check` to reload the files. */
   readonly #awaitingFiles: (() => void)[] = [];
-  /**
-   * The cluster that the member's key names. Without a member key, it is taken from the first load of the peers file.
-   */
+  /** The cluster name in the member's key file or, if the member has no key, in the peers file as first loaded. */
   #cluster: string | undefined;
-  /** The tokens whose signatures have been verified. A new map replaces this one when the keys change. */
+  /** The tokens whose signatures have been verified. The map is replaced with an empty one when the keys change. */
   #cache = new Map<string, VerifiedToken>();
 
   /** @throws ConfigurationError. */
@@ -184,7 +192,9 @@ export class Tokens {
     }
   }
 
-  /** Checks everything that can change after the signature was verified, such as expiry and revocation. */
+  /**
+   * Returns why a verified token is not valid now, for example expiry or revocation. Returns undefined if it is valid.
+   */
   #problemOf({ token, caller, expiresMs, id = '', key }: VerifiedToken, { address }: Bearer): string | undefined {
     if (Date.now() >= expiresMs) {
       return EXPIRED_REASON;
@@ -220,7 +230,8 @@ export class Tokens {
       return await this.#enqueueVerification(bearer, token);
     } catch (error) {
       if (error instanceof TransientRejection && error.reason === 'unknown-key') {
-        // Start the fetch even if the wait limit is reached. Otherwise an attacker could block the loading of new keys.
+        // Fetch the keys even if too many tokens are waiting. Otherwise an attacker could prevent new keys from
+        // loading.
         refresh = this.#providerKeys?.refresh?.();
       } else if (!(error instanceof UnknownPeerRejection)) {
         throw error;
@@ -277,7 +288,7 @@ export class Tokens {
   }
 
   /**
-   * Verifies a token signed by a key in the peers file. The file supplies the caller's name, so it can't be spoofed.
+   * Verifies a token signed by a key in the peers file. The caller's name comes from that file, so it can't be spoofed.
    */
   async #verifyByKey(token: string, key: string): Promise<VerifiedToken> {
     const entry = this.#peers?.value.get(key);
@@ -306,9 +317,9 @@ export class Tokens {
       throw unauthenticated(`the token is for a different audience: ${claimText} audience=${audience}`);
     }
     const name = payload[claim];
-    // The name must fit on one line of the revocation file or a log.
+    // Reject a name that could not be written as one line of the revocation file or of a log.
     if (typeof name !== 'string' || !isValidName(USER_PREFIX + name) || /^$|\p{Cc}|\s$/u.test(name)) {
-      throw unauthenticated(`the token has no usable caller name: claim=${claim}`);
+      throw unauthenticated(`the token has no usable caller name in its claim: claim=${claim}`);
     }
     if (claim === 'email' && String(payload['email_verified']) !== 'true') {
       throw unauthenticated("the token's email address is not marked as verified (email_verified): claim=email");
@@ -324,7 +335,7 @@ function headerOf(token: string): ReturnType<typeof decodeProtectedHeader> {
     .toString('latin1')
     .split(/[,[{]/, MAX_HEADER_VALUES + 1);
   if (parts.length > MAX_HEADER_VALUES) {
-    throw new RangeError(`its header has too many values: maxValues=${MAX_HEADER_VALUES}`);
+    throw new RangeError(`the token header has too many values: maxValues=${MAX_HEADER_VALUES}`);
   }
   return decodeProtectedHeader(token);
 }
@@ -334,15 +345,15 @@ function onlyClusterOf(peers: readonly PeerEntry[]): string | undefined {
   if (clusters.length > 1) {
     const names = clusters.map(describeCluster);
     throw new Error(
-      `the member has no key that names its cluster, so the peers file must contain keys of only one cluster: clusters=${names}`,
+      `the member has no key from which to take the cluster name, so the peers file must contain keys of only one cluster: clusters=${names}`,
     );
   }
   return clusters[0];
 }
 
 /**
- * Rejects a token that names a cluster. A gateway that requires no tokens belongs to no named cluster, so the client
- * has connected to the wrong gateway.
+ * Rejects a token that was issued for a named cluster. Call this only if the gateway requires no tokens. Such a
+ * gateway's cluster has no name, so the client has connected to the wrong gateway.
  */
 function rejectNamedCluster(token: string | undefined): void {
   let audience: unknown;
@@ -350,18 +361,18 @@ function rejectNamedCluster(token: string | undefined): void {
     const isKeyToken = token && token.length <= MAX_TOKEN_LENGTH && headerOf(token).typ === KEY_TOKEN_TYPE;
     audience = isKeyToken ? decodeJwt(token).aud : undefined;
   } catch {
-    return; // a string that is not a token names no cluster
+    return; // the string is not a token, so there is no cluster name to check
   }
   if (typeof audience === 'string' && audience !== audienceOf('')) {
     throw unauthenticated(
-      `the token is for another cluster, because it was signed with a cluster key, and this cluster has no keys: aud=${audience.slice(0, 64)}`,
+      `the token is for another cluster: it was signed with the key of a named cluster, and this cluster has no keys: aud=${audience.slice(0, 64)}`,
     );
   }
 }
 
 /**
- * Parses the revocation file. Each line names a caller, a token id or a token. Each line is added both with and without
- * its trailing comment, because a name may contain `#`.
+ * Parses the revocation file. Each line names a caller, a token id or a token. A `#` may start a comment or be part of
+ * a name, so the result contains both readings of such a line.
  */
 function parseRevocations(text: string): Set<string> {
   checkFormatVersion(FORMATS.revocations, parseFormatVersion(FORMATS.revocations, text));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Bounds the memory and the time for unauthenticated connections and requests. Node does not report its parsers' memory
- * use, so each connection or request is charged its worst-case memory. See
+ * Limits the memory and the CPU time that unauthenticated connections and requests can use. Node does not report its
+ * parsers' memory use, so each connection or request is charged its worst-case memory. See
  * docs/internals/typed-services.md#the-gateway.
  */
 import type { IncomingMessage } from 'node:http';
@@ -19,12 +19,12 @@ const HANDSHAKE_BYTES = 64 * 1024;
 /** The size of one socket read in Node. */
 const READ_BYTES = 64 * 1024;
 const STRING_OVERHEAD_BYTES = 32;
-/** This many new connections may deliver their requests in one event loop iteration before the others are paused. */
+/** Once this many new connections have sent a request in one event loop iteration, the other new ones are paused. */
 const ARRIVALS_PER_ITERATION = 2;
 /**
- * One read can hold 10,000 chunks or frames, and parsing can't be interrupted. If a new connection sends more than the
- * header limit and an event loop iteration takes this long, the connection's network is throttled for a multiple of
- * that time.
+ * One socket read can contain 10,000 HTTP chunks or WebSocket frames, and parsing them can't be interrupted. So a
+ * client network is throttled if one of its new connections sends more than the header limit and that event loop
+ * iteration takes at least this long. The throttling lasts for a multiple of the iteration's duration.
  */
 const LONG_ITERATION_MS = 4;
 const PAUSE_PER_WORK = 3;
@@ -32,19 +32,19 @@ const MAX_PAUSE_MS = 200;
 /**
  * A network with this many pending connections is congested. While new connections keep arriving, the gateway reads
  * from that network only once every `ACCEPT_ITERATION_COUNT` event loop iterations. The other iterations drain the
- * kernel's unfair accept queue, from which Node takes one connection per iteration.
+ * kernel's accept queue, which all networks share, and from which Node takes only one connection per iteration.
  */
 const CONGESTED_COUNT = 32;
 const ACCEPT_ITERATION_COUNT = 16;
 
-/** A connection without a request yet, or an unauthenticated request. */
+/** A connection that has not sent a request yet, or a request that is not authenticated yet. */
 interface PendingConnection {
   readonly network: string;
 }
 
 interface Network {
   bytes: number;
-  /** Oldest first. */
+  /** The network's pending connections and the memory charged to each, oldest first. */
   readonly holders: Map<PendingConnection, { readonly socket: Socket; readonly bytes: number }>;
 }
 
@@ -60,11 +60,11 @@ export class Unauthenticated {
   readonly #onFull: (network: string) => void;
   readonly #networks = new Map<string, Network>();
   #bytes = 0;
-  /** The connections without a request that have not been paused yet. */
+  /** The connections that have not sent a request yet, and are not paused. */
   readonly #reading = new Map<PendingConnection, Socket>();
-  /** The paused connections of each network. The first network is resumed next. */
+  /** The paused connections of each client network. Networks are resumed round-robin, in the order of this map. */
   readonly #pausedSockets = new Map<string, Map<PendingConnection, Socket>>();
-  /** The functions that start the TLS handshakes of congested networks. */
+  /** The deferred TLS handshakes of congested networks, as functions that start them. */
   readonly #handshakes = new FairQueue<() => void>();
   #hasAccepted = false;
   #iterationCount = 0;
@@ -81,7 +81,8 @@ export class Unauthenticated {
   }
 
   /**
-   * Tracks a new connection. With TLS, `beginHandshake` is called when round-robin selects the connection's network.
+   * Tracks a new connection. With TLS, calls `beginHandshake` at once, or later (round-robin) if the connection's
+   * network is congested.
    */
   addConnection(connection: PendingConnection, socket: Socket, beginHandshake?: () => void): void {
     const { network } = connection;
@@ -110,7 +111,7 @@ export class Unauthenticated {
   awaitRequest(connection: PendingConnection, socket: Socket): void {
     this.#reading.set(connection, socket);
     if (this.#throttledNetworks.has(connection.network)) {
-      // The HTTP server starts to read in the next tick, even from a socket that was paused before.
+      // Pause in the next tick, because the HTTP server starts reading then, even if the socket is already paused.
       process.nextTick(() => this.#reading.has(connection) && this.#pause(connection, socket));
     }
   }
@@ -157,7 +158,10 @@ export class Unauthenticated {
     return true;
   }
 
-  /** Charges `bytes` to a holder. Over the limit, closes the oldest connections of the network that uses the most. */
+  /**
+   * Sets the memory charged to `holder` to `bytes`. While the total exceeds the limit, closes the oldest connection of
+   * the network that uses the most memory.
+   */
   #add(holder: PendingConnection, socket: Socket, bytes: number): void {
     const network = this.#networks.get(holder.network) ?? { bytes: 0, holders: new Map() };
     this.#networks.set(holder.network, network);

@@ -37,7 +37,7 @@ export class WatchedFiles<Value> {
     try {
       const texts = this.#paths.map(readText);
       const text = texts.join();
-      // Read twice, and ignore the change for now if the contents differ: the files are still being written.
+      // Read the files twice. If the two reads differ, the files are still being written, so ignore the change for now.
       const hasChanged = text !== this.#text && text === this.#paths.map(readText).join();
       if (hasChanged) {
         this.value = this.#parse(...texts);
@@ -66,7 +66,7 @@ function readText(path: string): string {
     throw new Error(`expected a file of at most ${MAX_FILE_LENGTH} bytes`);
   }
   if (info.mode & 0o002n && process.platform !== 'win32') {
-    throw new Error('it is world-writable. Run chmod o-w on it');
+    throw new Error('the file is world-writable. Run chmod o-w on it');
   }
   return readFileSync(path, 'utf8');
 }

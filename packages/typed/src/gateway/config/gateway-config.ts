@@ -14,7 +14,7 @@ export interface MemberInfo {
   readonly defaultPort: number;
   readonly securityKeyFile?: string | undefined;
   readonly securityPeersFile?: string | undefined;
-  /** The cluster that the member's key names. Undefined for a member without a key. */
+  /** The cluster name in the member's key file. Undefined if the member has no key. */
   readonly cluster?: string | undefined;
   readonly hasAuthenticator: boolean;
   readonly rules: Rules;
@@ -22,7 +22,7 @@ export interface MemberInfo {
 
 /** The validated options of a gateway, with defaults. Plain data, so it can be passed to the gateway's thread. */
 export interface GatewayConfig extends Pick<GatewayOptions, 'tls' | 'peersFile' | 'provider' | 'revokedFile'> {
-  /** As in a URL, so an IPv6 address has brackets. */
+  /** The host to listen on, written as in a URL: an IPv6 address is in brackets. */
   readonly host: string;
   readonly port: number;
   /** True if the user chose no port. If the default port is taken, the gateway then falls back to a free one. */
@@ -69,7 +69,7 @@ export const TOKEN_ADVICE =
 export function resolveGatewayConfig(option: true | string | GatewayOptions, info: MemberInfo): GatewayConfig {
   const options: GatewayOptions = option === true ? {} : typeof option === 'string' ? { address: option } : option;
   check(Expect.record.accepts(options), withFields`expected true, host:port or an object: gateway=${option}`);
-  // A misspelled name could otherwise silently disable, for example, revocations.
+  // Reject unknown options. Otherwise a misspelled option could silently disable a feature such as revocation.
   checkDeclaration('gateway', options, OPTIONS);
   const { tls, provider, revokedFile, proxies = [], origins = [], peersFile = info.securityPeersFile } = options;
   const { address = `localhost:${info.defaultPort > PORT_MAX ? 0 : info.defaultPort}` } = options;
@@ -132,7 +132,7 @@ export function isUrl(text: string): boolean {
   return text.includes('://');
 }
 
-/** The access control compares origins as strings, so an origin must be spelt as a browser sends it. */
+/** Checks that an origin is written exactly as a browser sends it, because origins are compared as strings. */
 function checkOrigin(origin: string): void {
   check(
     !origin.includes('*'),
@@ -182,7 +182,7 @@ function networkOf(text: string): Network {
   );
   check(
     prefixLength < bitCount || /[^0.:]/.test(address),
-    withFields`not a possible proxy address: proxy=${text}. Specify the address or the network from which the proxy connects`,
+    withFields`a proxy address cannot be a wildcard address: proxy=${text}. Specify the address or the network from which the proxy connects`,
   );
   return [address, prefixLength, family];
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Validates the inputs of commands that arrive over HTTP. The TypeScript client applies a command's schema before it
- * sends the input (docs/internals/typed-services.md#validation). For HTTP, the thread that has the schemas does so
- * instead. Otherwise the log would get the fields that the schema strips, and each member would compute its own value
- * for a random default. See docs/internals/typed-services.md#the-gateway.
+ * sends the input (docs/internals/typed-services.md#validation). An HTTP client does not, so the gateway sends the
+ * input to the thread that has the schemas. Otherwise the log would contain fields that the schema removes, and each
+ * member would generate a different value for a random default. See docs/internals/typed-services.md#the-gateway.
  */
 import { BroadcastChannel } from 'node:worker_threads';
 import { nodePlatform } from '@aeron/core/internal';
@@ -30,7 +30,10 @@ export interface InputCheckResponse {
   readonly durationMs: number;
 }
 
-/** Serves the gateway's input checks, even across restarts of its thread. @returns a function that stops serving. */
+/**
+ * Responds to the gateway's input check requests, even after the gateway's thread restarts.
+ * @returns a function that stops responding.
+ */
 export function serveInputChecks({ checkChannel }: { readonly checkChannel: string }, rules: Rules): () => void {
   const channel = new BroadcastChannel(checkChannel);
   channel.onmessage = (event) => {

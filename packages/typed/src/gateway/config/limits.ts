@@ -9,7 +9,10 @@ export const GATEWAY_LIMITS = {
   connectionCount: 10_000,
   /** The timeout for a new connection to present a token, and for the request headers to arrive. */
   arrivalMs: 10_000,
-  /** The keep-alive timeout. It exceeds the 60 s of load balancers, which must close an idle connection first. */
+  /**
+   * The HTTP keep-alive timeout. It is longer than the usual 60 s of load balancers, so that the load balancer, not the
+   * gateway, closes an idle connection.
+   */
   idleMs: 75_000,
   /** The timeout for a client to send a body, or to read a response or a part of an event stream. */
   drainMs: 30_000,
@@ -18,21 +21,28 @@ export const GATEWAY_LIMITS = {
    */
   headBytes: 16 * 1024,
   headerCount: 100,
-  /** The maximum number of path segments, and of query parameters. No route has half as many. */
+  /**
+   * The maximum number of path segments in a URL, and the maximum number of query parameters. No route needs half as
+   * many.
+   */
   urlPartCount: 32,
   /** The total memory for unauthenticated connections and requests. */
   unauthenticatedBytes: 64 * 1024 ** 2,
-  /** The maximum size of a request body. The largest value fits into it, even in base64. */
+  /** The maximum size of a request body. It is enough for the largest allowed value, even when base64-encoded. */
   bodyLength: 1024 ** 2,
   /** The total memory for incomplete frames, the bodies of open requests, and unsent HTTP responses. */
   bufferLength: 128 * 1024 ** 2,
-  /** The rate limit on new sessions per caller, after a burst of `maxConnections`. Each session writes to the log. */
+  /**
+   * The maximum new sessions per second and caller, after a burst of `maxConnections`. Each new session is a log write.
+   */
   opensPerSecond: 200,
   /** The maximum number of pending requests on one connection. */
   pipelinedCount: 16,
 } as const;
 
-/** The heap of the gateway's thread, which is 384 MiB by default. The Helm chart counts it in `memory.gatewayMiB`. */
+/**
+ * Returns the heap limit of the gateway's thread: 384 MiB by default. The Helm chart's `memory.gatewayMiB` includes it.
+ */
 export function gatewayHeapMiB(maxConnections: number): number {
   return 192 + Math.ceil(192 * Math.max(1, maxConnections / GATEWAY_LIMITS.connectionCount));
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of a gateway. They are all plain data, because they are passed to the gateway's own thread. */
 
-/** The options of a gateway. Every second, the gateway rereads all files that these options name. */
+/** The options of a gateway. The gateway rereads the files in these options every second. */
 export interface GatewayOptions {
   /**
    * The `host:port` at which the gateway listens. The default host is `localhost`. The default port is the port of
@@ -19,30 +19,30 @@ export interface GatewayOptions {
   readonly proxies?: readonly string[] | undefined;
   /**
    * The origins of the web pages that may use the gateway, such as `https://app.example.com` or
-   * `capacitor://localhost`. `*` alone allows all, but only if the gateway requires tokens. Default: none.
+   * `capacitor://localhost`. `*` allows all origins, and is valid only if the gateway requires tokens. Default: none.
    */
   readonly origins?: readonly string[] | undefined;
   /**
-   * A peers file. Each key that has the role `client` in it can issue tokens for its own name. Default:
-   * `securityPeersFile`.
+   * The path of a peers file. Each key with the role `client` in that file can sign tokens, which identify the caller
+   * by the key's name. Default: `securityPeersFile`.
    */
   readonly peersFile?: string | undefined;
-  /** Accepts the tokens of an identity provider too. */
+  /** An identity provider whose tokens the gateway accepts, in addition to tokens signed by keys in `peersFile`. */
   readonly provider?: IdentityProvider | undefined;
   /** A file of revoked callers and tokens. Each line is the name of a caller, or the `jti` of a token. */
   readonly revokedFile?: string | undefined;
   /**
-   * The maximum number of connections; default 10,000. The gateway never takes more than half of the file descriptors
-   * of the process.
+   * The maximum number of connections; default 10,000. Regardless of this value, the gateway uses at most half of the
+   * process's file descriptors.
    */
   readonly maxConnections?: number | undefined;
 }
 
 /** The service that signs JSON Web Tokens for your users. */
 export interface IdentityProvider {
-  /** Its public keys, as a JSON Web Key Set: an `https` URL, or the path of a file. */
+  /** The provider's public keys, as a JSON Web Key Set: an `https` URL, or the path of a file. */
   readonly jwks: string;
-  /** The `iss` that a token must have. */
+  /** The required value of a token's `iss` claim. */
   readonly issuer: string;
   /** The required audience. It is compared with `aud`, or, if that is missing, with `client_id` or else `azp`. */
   readonly audience: string;

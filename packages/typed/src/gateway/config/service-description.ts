@@ -6,7 +6,7 @@ import { toJsonSchema } from '@valibot/to-json-schema';
 export interface CallDescription {
   readonly name: string;
   readonly input: JsonSchema;
-  /** Whether the call has the same schema in all versions, and needs no permission in any of them. */
+  /** Whether the call has the same schema in all service versions, and needs no permission in any of them. */
   readonly isUnguarded: boolean;
 }
 
@@ -19,7 +19,7 @@ export interface ServiceDescription {
   readonly errors: readonly string[];
 }
 
-/** The optional parts of Standard Schema. */
+/** The optional properties of the Standard Schema interface that this file uses. */
 interface SchemaExtensions {
   readonly vendor?: string;
   readonly jsonSchema?: { input(options: { target: string }): JsonSchema };
@@ -34,7 +34,10 @@ const tagged = (tag: string, text: object) => ({
   additionalProperties: false,
 });
 
-/** JSON schemas for the tagged types of `http/json.ts`, keyed by the `expects` field of a Valibot schema. */
+/**
+ * The JSON Schemas for values that `http/json.ts` encodes as tagged objects, such as `{"$date": …}`. The key is the
+ * `expects` field of a Valibot schema.
+ */
 const TAGGED_TYPE_SCHEMAS = new Map([
   ['bigint', tagged('$bigint', { pattern: '^-?[0-9]+$' })],
   ['Date', tagged('$date', { format: 'date-time' })],
@@ -68,13 +71,13 @@ function jsonSchemaOf(schema: Schema): JsonSchema {
             overrideSchema: ({ valibotSchema }) => structuredClone(TAGGED_TYPE_SCHEMAS.get(valibotSchema.expects)),
           })
         : (jsonSchema?.input({ target: JSON_SCHEMA_DIALECT }) ?? {
-            description: `Its schema cannot be converted to JSON Schema: ${vendor}`,
+            description: `The input schema cannot be converted to JSON Schema: ${vendor}`,
           });
     const text = JSON.stringify({ ...converted, $schema: undefined }, (_, value) =>
       typeof value === 'bigint' ? { $bigint: String(value) } : value,
     );
     return JSON.parse(text);
   } catch (error) {
-    return { description: `Its schema cannot be expressed in JSON Schema: ${errorMessageOf(error)}` };
+    return { description: `The input schema cannot be expressed in JSON Schema: ${errorMessageOf(error)}` };
   }
 }

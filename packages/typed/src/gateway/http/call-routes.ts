@@ -22,9 +22,9 @@ import { idempotencyKey, type Parameter, type Route, type RouteCall, route } fro
 import { ANY_VALUE } from './topic-routes.ts';
 
 /**
- * The built-in calls without a route: they carry encoded records or depend on a session. Calls with a `reader` field
- * have no route either. Over HTTP, all requests of a caller share one session, which is local to one gateway. The topic
- * and work routes use these calls internally.
+ * The built-in calls that have no HTTP route, because they carry encoded records or depend on a session. Calls with a
+ * `reader` field have no route either. Sessions are unreliable over HTTP: all requests of a caller share one session,
+ * which exists on only one gateway. The topic and work routes use these calls internally.
  */
 const WITHOUT_ROUTE: readonly string[] = [
   'hello',
@@ -48,9 +48,12 @@ const DEFAULTS: Readonly<Record<string, unknown>> = {
   isRedriven: false,
   isForced: false,
 };
-/** The minimum query input length for a permission precheck. Parsing a shorter input is cheaper than the precheck. */
+/**
+ * A query's permission is checked before parsing only if its input is at least this long. Parsing a shorter input costs
+ * less than that check.
+ */
 const MIN_PRECHECKED_LENGTH = 1024;
-/** How long the running service version is cached, for commands that need no permission. */
+/** How long to cache the active service version. Only commands that need no permission use the cached value. */
 const VERSION_LIFETIME_MS = 1000;
 const knownVersions = new WeakMap<TopicLink, { readonly version: number; readonly untilMs: number }>();
 const KEY = idempotencyKey(
@@ -180,7 +183,7 @@ async function precheckCommand(call: RouteCall, command: CallDescription, key: s
     knownVersions.set(link, { version, untilMs: link.nowMs() + VERSION_LIFETIME_MS });
     return version;
   }
-  // Registration completes only once the service has an active version.
+  // Wait for an active service version by registering, which completes only once there is one.
   await link.calls.register(() => ({ signal: call.signal }));
   return precheck(call, name, key);
 }

@@ -40,7 +40,8 @@ export class Clients {
 
   constructor(acceptor: RelayAcceptor, onError: OnError) {
     this.#acceptor = acceptor;
-    // Don't log a cluster restore, which thousands of clients would report. Aborted requests get their own errors.
+    // Don't log cluster restores, because thousands of clients would each report one. Requests that a restore aborts
+    // still fail with an error.
     this.#host = portableHost((error) => isAeronError(error, 'CLUSTER_INCARNATION_CHANGED') || onError(error));
   }
 
@@ -52,7 +53,7 @@ export class Clients {
     try {
       return await run(await entry.opened);
     } catch (error) {
-      // A rejected transport never reconnects. Discard it, so that the next request opens a new one.
+      // A transport never reconnects after failed authentication. Discard it, so that the next request opens a new one.
       if (isAeronError((error as Error).cause, 'AUTHENTICATION_REJECTED') && this.#entries.get(caller) === entry) {
         this.#remove(caller);
       }
@@ -89,7 +90,8 @@ export class Clients {
     const opened = openGatewayTransport(config).then(
       (transport) => {
         signal.addEventListener('abort', () => void transport.close());
-        // Registration is deferred until the first command, so a read-only caller costs the service no memory.
+        // The client registers with the service only at its first command, so a read-only caller costs the service no
+        // memory.
         return { transport, link: new TopicLink(transport, new Calls(transport)) };
       },
       (error) => {
@@ -103,7 +105,10 @@ export class Clients {
   }
 }
 
-/** Connects a client to the relay in this thread. Deliveries use microtasks, because neither end is re-entrant. */
+/**
+ * Connects a client to the relay in this thread. Frames to the client are delivered in microtasks, because neither side
+ * is re-entrant.
+ */
 function pipeTo(acceptor: RelayAcceptor, caller: string): OpenFrameSocket {
   return (listener) => {
     const socket = {

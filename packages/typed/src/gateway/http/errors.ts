@@ -41,7 +41,7 @@ export const STATUSES: Readonly<Record<CallErrorCode, number>> = {
   DISK_FULL: 507,
 };
 
-/** An invalid request for which HTTP has a more specific status than the one that `INVALID_INPUT` maps to. */
+/** An `INVALID_INPUT` error with an explicit HTTP status, such as 413, instead of the default 400. */
 export class RequestError extends CallError {
   readonly status: number;
 

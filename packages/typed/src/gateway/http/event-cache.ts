@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Encodes messages as server-sent events, once for all streams. A stream can look up only records that the cluster sent
- * to that stream, so the cache cannot bypass permissions.
+ * Encodes topic messages as server-sent events (SSE) once, and shares the result among all SSE connections. A
+ * connection can look up only records that the cluster sent to it, so the cache cannot bypass permissions.
  */
 import { type RecordBatch, recordEndOf } from '@aeron/service-protocol/internal';
 import { batchToJson } from './messages.ts';
 import { JSON_GROWTH, type Steps } from './packed-json.ts';
 
-/** The memory limits for all entries, and for entries that no stream currently uses. */
+/** The memory limits in bytes: for all cache entries, and for those that no SSE connection currently uses. */
 const MAX_LENGTH = 32 * 1024 ** 2;
 const MAX_UNUSED_LENGTH = 8 * 1024 ** 2;
 const ENTRY_OVERHEAD_LENGTH = 2048;
@@ -15,18 +15,18 @@ const MESSAGE_OVERHEAD_LENGTH = 512;
 
 export interface EventUser {
   /**
-   * Called when the cache evicts an entry that this stream has yet to send. The entry's memory then counts against the
-   * quota of the stream's caller.
+   * Called when the cache evicts an entry that this SSE connection has yet to send. The entry's memory then counts
+   * against the quota of the connection's caller.
    */
   onDropped(length: number): void;
 }
 
-/** The events for one record batch. */
+/** A cache entry: the server-sent events for one record batch. */
 export interface Events {
   readonly key: string;
   readonly records: Uint8Array;
   readonly users: Set<EventUser>;
-  /** The encoded events, or the unfinished encoding, which any stream can advance. */
+  /** The encoded events or, until encoding finishes, a generator that any user of the entry can advance. */
   value: Uint8Array | Steps<Uint8Array>;
   length: number;
 }
@@ -38,7 +38,7 @@ export class EventCache {
   #length = 0;
   #unusedLength = 0;
 
-  /** Returns the entry for a batch, and creates it if needed. Call `trim` after storing the result. */
+  /** Returns the entry for a batch, and creates it if needed. Call `trim` once you have stored the returned entry. */
   acquire(topic: string, batch: RecordBatch, user: EventUser): Events {
     const key = `${batch.offset} ${batch.timeMs} ${batch.fingerprint} ${batch.records.length} ${topic}`;
     let entry = this.#entries.get(key);

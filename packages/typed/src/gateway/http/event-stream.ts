@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Follows a topic as server-sent events. Each stream has its own connection to the relay, and sends one read at a time.
- * So a slow reader holds only the memory of the data that is being written to it.
+ * Streams a topic to an HTTP client as server-sent events. Each event stream has its own connection to the relay, and
+ * has one read request in flight at a time. So a slow HTTP client uses memory only for the data that is being written
+ * to it.
  *
- * A stream does not use the ordinary client, which would double the stream's memory. Failovers are easy to handle
- * without that client, because a read can simply be sent again. See docs/internals/typed-services.md#the-gateway.
+ * An event stream does not use the ordinary thin client, which would double its memory use. Failovers are easy to
+ * handle without that client, because a read can simply be sent again. See
+ * docs/internals/typed-services.md#the-gateway.
  */
 import { fail } from '@aeron/base/internal';
 import {
@@ -38,9 +40,9 @@ const READ_LENGTH = 32 * 1024;
  * The maximum size of one write. The caller's quota is charged only for the current write, not for the cached events.
  */
 const WRITE_LENGTH = 64 * 1024;
-/** A stream immediately sends messages of up to this length. Larger ones wait for a time slice. */
+/** A read result of up to this many bytes is sent immediately. A larger one waits for a time slice. */
 const INLINE_LENGTH = 1024;
-/** The interval of heartbeats. They are needed because proxies close a response that is idle for a minute. */
+/** The interval between heartbeats, which keep proxies from closing a response that has been idle for a minute. */
 const HEARTBEAT_MS = 15_000;
 const RECONNECT_MS = 1000;
 const REPAIR_WAIT_MS = 100;
@@ -67,12 +69,12 @@ export class EventStream implements Peer, Task, EventUser {
   /** Whether the next read is deferred until the socket drains or a topic repair finishes. */
   #isPaused = false;
   #ageMs = 0;
-  /** The events of the last read, and how many of them are encoded. */
+  /** The cache entries for the last read, and how many of them are encoded. */
   #events: Events[] = [];
   #encodedCount = 0;
   /** The encoded parts of the last read that are not written yet. */
   #unsentChunks: Uint8Array[] = [];
-  /** The memory of the events that the cache has dropped, for which the caller is charged. */
+  /** The bytes charged to the caller for entries that the cache evicted before this stream had sent them. */
   #droppedLength = 0;
 
   constructor(exchange: Exchange, dependencies: StreamDependencies, caller: string, selection: ReadSelection) {
@@ -86,7 +88,7 @@ export class EventStream implements Peer, Task, EventUser {
   }
 
   send(frame: Uint8Array): void {
-    // The frame is handled later, because the relay must not be called back before `send` returns.
+    // Handle the frame in a microtask, because the relay is not re-entrant.
     queueMicrotask(() => {
       try {
         this.#onFrame(frame);
@@ -158,8 +160,8 @@ export class EventStream implements Peer, Task, EventUser {
       parts.push(bytes.length > capacity ? bytes.subarray(0, capacity) : bytes);
       capacity -= bytes.length;
     }
-    // A view retains its whole cache entry, so normally copy the bytes. A view is safe in the middle of an event,
-    // because a stream failure at that point also destroys the socket, which frees the view.
+    // Normally copy the bytes, because a subarray keeps its entire cache entry in memory. A subarray is safe if the
+    // write ends in the middle of an event: a failure at that point destroys the socket, which frees the subarray.
     const view = capacity < 0 && parts.length === 1 ? parts[0] : undefined;
     if (parts.length > 0 && !this.#exchange.hasEnded) {
       this.#exchange.stream(view ?? Buffer.concat(parts), capacity >= 0, this.#onSent);
@@ -210,8 +212,8 @@ export class EventStream implements Peer, Task, EventUser {
   readonly #read = (): void => {
     const { topic, from, only } = this.#selection;
     const cursor = this.#cursor;
-    // The first read never waits, so that an error can still be sent as an HTTP status. It is also kept small, because
-    // the gateway does not share it with other readers.
+    // The first read does not wait for new messages, so that an error can still be sent as an HTTP status. It also
+    // requests little data, because the gateway does not share that read with other readers.
     const [reader, maxBytes] = cursor === undefined ? [null, 0] : [1, READ_LENGTH];
     const input = { topic, from: cursor ?? from, maxBytes, only, reader, consumer: null, epoch: 0 };
     const fields = requestFields({
@@ -243,8 +245,8 @@ export class EventStream implements Peer, Task, EventUser {
     }
     const head = this.#cursor === undefined ? `retry: ${RECONNECT_MS}\n` : '';
     this.#cursor = result.next;
-    // If there are no messages, send only an id. Otherwise a stream from "now" that breaks before its first message
-    // would reconnect at a later position.
+    // If there are no messages, send an event id anyway. Otherwise a client that started at "now", and disconnects
+    // before its first message, would resume at a later position and miss messages.
     const text = result.batches.length === 0 ? `${head}id: ${formatCheckpoint(result.next)}\n\n` : head;
     const { cache, slices } = this.#dependencies;
     this.#unsentChunks = text === '' ? [] : [Buffer.from(text)];

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One HTTP request with its response. It bounds the time and the memory that both take. */
+/** One HTTP request and its response, with limits on the time and the memory that they may use. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { CallError } from '@aeron/service-protocol/internal';
 import { type AccessControl, ClientAccess } from '../access/access-control.ts';
@@ -25,14 +25,14 @@ export class Exchange extends ClientAccess {
   readonly response: ServerResponse;
   /** The writer of an event stream, if the response is one. It is closed when the response ends. */
   source: { close(): void } | undefined;
-  /** Aborts `signal`. Node creates the signal lazily, which saves much memory for an event stream. */
+  /** The controller of `signal`. Node creates the signal lazily, so an event stream that never uses it saves memory. */
   readonly #abortController = new AbortController();
   #isRunning = true;
   #isClosed = false;
   #mayHaveApplied = false;
   /** Whether the stream has sent only a part of an event. */
   #isInEvent = false;
-  /** The timer for the deadline by which the client must read the data that has been written. */
+  /** Destroys the socket if the client does not read the written data in time. */
   #timer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -47,7 +47,7 @@ export class Exchange extends ClientAccess {
     response.on('close', () => this.onClose());
   }
 
-  /** Fires when the client disconnects, or is no longer served. */
+  /** Aborts when the client disconnects, or when the gateway ends the request. */
   get signal(): AbortSignal {
     return this.#abortController.signal;
   }
@@ -65,7 +65,9 @@ export class Exchange extends ClientAccess {
     }
   }
 
-  /** Marks the start of a write. If the gateway aborts the request from now on, the outcome is `unknown`. */
+  /**
+   * Call this before an operation that changes state. If the request is aborted after that, its outcome is `unknown`.
+   */
   beginChange(): void {
     this.signal.throwIfAborted();
     this.#mayHaveApplied = true;
@@ -115,7 +117,7 @@ export class Exchange extends ClientAccess {
     });
   }
 
-  /** Discards the unread body, which would otherwise stay in memory, uncounted, while the request waits. */
+  /** Discards the unread body. Otherwise it would use memory that no quota covers while the request waits. */
   dropBody(): void {
     this.request.resume();
   }
@@ -131,14 +133,17 @@ export class Exchange extends ClientAccess {
       this.end(asCallError(error, this.accessControl.onError));
       return;
     }
-    // Use keep-alive only for authenticated callers. Other connections have a deadline that could expire during the
-    // next request.
+    // Use keep-alive only for authenticated callers. An unauthenticated connection has a timeout, which could expire
+    // during its next request.
     this.response.shouldKeepAlive &&= this.caller !== undefined;
     this.response.writeHead(status, { 'content-type': JSON_TYPE, 'content-length': length });
     this.#finish(json);
   }
 
-  /** Encodes messages of `length` bytes as JSON in the caller's time slices, and sends the response. */
+  /**
+   * Builds a JSON response incrementally, within the caller's CPU time slices, and sends it. `length` is the size of
+   * the messages before conversion to JSON.
+   */
   async respondInSteps(length: number, steps: Steps<string>): Promise<void> {
     const { caller = '', accessControl } = this;
     const finish = () =>
@@ -161,7 +166,7 @@ export class Exchange extends ClientAccess {
       if (length <= FREE_LENGTH) {
         return this.respond(200, await finish());
       }
-      // A caller's large responses are built one after the other, because each takes much memory until it is complete.
+      // Build only one large response per caller at a time, because building one takes much memory.
       this.chargeBytes(length);
       await accessControl.conversions.run(caller, async () => {
         this.chargeBytes(this.hasEnded ? 0 : JSON_GROWTH * length);
@@ -197,7 +202,7 @@ export class Exchange extends ClientAccess {
     response.uncork();
   }
 
-  /** Responds with an error, or ends the stream with it. */
+  /** Sends an error response. If an event stream has already started, ends it with the error instead. */
   fail(thrown: unknown): void {
     const error = asCallError(thrown, this.accessControl.onError);
     if (this.hasEnded) {
@@ -230,7 +235,7 @@ export class Exchange extends ClientAccess {
     this.#timer = this.#deadline();
     this.source?.close();
     if (this.caller !== undefined) {
-      this.dropBody(); // the response may have to wait behind that of an earlier request
+      this.dropBody(); // with pipelining, this response may have to wait for an earlier one
     }
     this.response.end(text);
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Passes an HTTP request through the checks, and to its route. See docs/internals/typed-services.md#the-gateway. */
+/** Validates, authenticates and routes HTTP requests. See docs/internals/typed-services.md#the-gateway. */
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { unescape as unescapeQuery } from 'node:querystring';
@@ -26,7 +26,7 @@ import { WORK_ROUTES } from './work-routes.ts';
 
 const TOKEN_PARAMETER = 'access_token';
 const NO_BODY = Buffer.alloc(0);
-/** A string that is decoded from a URL or from JSON can take this many bytes of heap for each byte that was sent. */
+/** The maximum bytes of heap per received byte, for a string that is decoded from a URL or from JSON. */
 const DECODED_GROWTH = 2;
 
 export class HttpApi {
@@ -72,7 +72,7 @@ export class HttpApi {
     const [path = '', search = ''] = (request.url ?? '').split(/\?(.*)/);
     response.setHeader('cache-control', 'no-store').setHeader('x-content-type-options', 'nosniff');
     if (path === '/ready') {
-      // This route is public. So the response omits why the gateway is not ready, because the reason names members.
+      // This route needs no token. So the response omits why the gateway is not ready, which would reveal members.
       const isReady = this.#acceptor.unavailableReason === undefined;
       return exchange.respond(isReady ? 200 : 503, JSON.stringify({ isReady }));
     }
@@ -87,7 +87,7 @@ export class HttpApi {
       return exchange.respond(200, '{}');
     }
     checkVersion(String(request.headers['aeron-version'] ?? 1));
-    // Parsed input can be many times larger than its text, so never hold it across an await unless it is charged to the
+    // Parsed input can be many times larger than its text. So keep it across an await only if it is charged to the
     // caller's quota.
     const { caller } = await exchange.admit(tokenOf(request, search));
     if (path === '/openapi.json' && request.method === 'GET') {
@@ -128,7 +128,7 @@ export class HttpApi {
     });
   }
 
-  /** @returns the route, and the checked values of its parameters in the path, the query and the headers. */
+  /** @returns the route, and the validated values of its path, query and header parameters. */
   #route(exchange: Exchange, path: string, search: string): [Route, object] {
     const [route, names] = this.#find(exchange, path);
     const values = {
@@ -186,7 +186,7 @@ function tokenOf({ method, headers }: IncomingMessage, search: string): string |
   return /^bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? (mayBeInUrl ? inUrl() : undefined);
 }
 
-/** Splits a part of the URL. The number of parts is limited, because each costs far more than its characters. */
+/** Splits the URL's path or query. The number of pieces is limited, because each has a large memory overhead. */
 function splitUrlPart(text: string, separator: string, partName: 'path' | 'query'): string[] {
   const { urlPartCount } = GATEWAY_LIMITS;
   const parts = text.split(separator, urlPartCount + 1);
@@ -213,14 +213,14 @@ function decodeSegment(part: string): string {
   try {
     return decodeURIComponent(part);
   } catch {
-    throw rejection('INVALID_INPUT', `the path has a malformed escape: part=${part.slice(0, 200)}`);
+    throw rejection('INVALID_INPUT', `the path has a malformed percent-encoding: part=${part.slice(0, 200)}`);
   }
 }
 
 /**
- * Returns the media type of the body, and rejects a type that the route does not know. For example, `curl -d` labels
- * JSON as form data. If such a body were published as bytes, a new topic would get the encoding `bytes`, and would
- * reject values from then on.
+ * Returns the media type of the body, and rejects a type that the route does not accept. This catches `curl -d`, which
+ * labels JSON as form data. If such a body were published as bytes, a new topic would get the encoding `bytes`, and
+ * would reject structured values from then on.
  */
 function mediaTypeOf({ content }: Route, { headers }: IncomingMessage, body: Buffer): string {
   const acceptedTypes = content === undefined ? [JSON_TYPE] : Object.keys(content);
@@ -257,7 +257,7 @@ function headerValuesOf({ parameters, isQuery }: Route, { headers }: IncomingMes
   return Object.fromEntries(sent.map((name) => [name, decodeUtf8Header(String(headers[name]))]));
 }
 
-/** Decodes a header as UTF-8 if valid. Node uses Latin-1, but idempotency keys must match those of other clients. */
+/** Re-decodes a header from Node's Latin-1 as UTF-8 if valid, so that idempotency keys match other clients' keys. */
 function decodeUtf8Header(header: string): string {
   const bytes = Buffer.from(header, 'latin1');
   return isUtf8(bytes) ? bytes.toString() : header;

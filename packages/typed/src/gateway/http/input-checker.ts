@@ -11,15 +11,12 @@ import type { InputCheckRequest, InputCheckResponse } from '../config/input-chec
 import type { Exchange } from './exchange.ts';
 
 /**
- * The ratio of pause to check time, which limits input checks to a quarter of the service thread's time. The checks
- * need their own limit because they bypass the cluster's admission control.
+ * After a check, the checker pauses for this multiple of its duration, so checks use at most a quarter of the service
+ * thread's time. They need their own limit because they bypass the cluster's admission control.
  */
 const PAUSE_PER_WORK = 3;
 const MIN_PAUSE_MS = 4;
-/**
- * After a slow check, all callers wait at most this long. Only the caller that caused the slow check waits for the
- * remainder.
- */
+/** The longest pause that a slow check imposes on all callers. Only the caller that caused it pauses for longer. */
 const MAX_SHARED_PAUSE_MS = 250;
 
 export class InputChecker {
@@ -43,8 +40,8 @@ export class InputChecker {
    * Checks the input of one command.
    *
    * @param createRequest builds the request. It is called only when this check is scheduled, because parsed JSON can
-   * take many times the memory of its text.
-   * @returns the input in the form in which it goes into the log.
+   *   take many times the memory of its text.
+   * @returns the validated input, as it will be stored in the log.
    * @throws CallError.
    */
   check(exchange: Exchange, createRequest: () => InputCheckRequest): Promise<unknown> {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Converts plain data to JSON and back. A value of a type that JSON does not have is written as an object with one
- * field, such as `{ "$bigint": "12" }`. If a user's object looks like that, its field gets an additional `$`, so every
- * value comes back unchanged. See docs/internals/typed-services.md#the-gateway.
+ * Converts plain data to JSON and back. A type that JSON lacks is written as an object with one tag field, such as `{
+ * "$bigint": "12" }`. If a user's object has that shape, its field name is escaped with another `$`, so that every
+ * value survives a round trip. See docs/internals/typed-services.md#the-gateway.
  */
 import { isDate } from 'node:util/types';
 import { errorMessageOf, MAX_DECODED_DEPTH, SLOTS_PER_VALUE, slotCountOf } from '@aeron/service-protocol/internal';
@@ -56,14 +56,15 @@ export function toJson(value: unknown, depth = 0): unknown {
 }
 
 /**
- * Estimates the heap that the values of a JSON text take, without parsing it. The text may be malformed.
+ * Estimates the heap bytes that a JSON text would take once parsed, without parsing it. The text may be malformed.
  *
- * @param maxInputValues the limit of the service, if the text is the input of one of its calls. This function allows
- * twice as many values, because a tagged value counts as two JSON values. The service checks the exact number.
+ * @param maxInputValues the service's limit on the number of values, if the text is the input of one of its calls. This
+ *   function allows twice as many, because a tagged value counts as two JSON values. The service checks the exact
+ *   number.
  * @throws CallError INVALID_INPUT as soon as the text has too many values, or is nested too deeply.
  */
 export function parsedBytesOf(bytes: Buffer, maxInputValues = MAX_VALUE_COUNT): number {
-  /** For each open array or object, the names of its properties that are integers. */
+  /** A stack with one entry per unclosed array or object: its property names that are integers. */
   const names: string[][] = [];
   let [count, slotCount, textStart] = [1, 0, 0];
   let isOpened = false;
@@ -90,7 +91,7 @@ export function parsedBytesOf(bytes: Buffer, maxInputValues = MAX_VALUE_COUNT): 
   return VALUE_HEAP_BYTES * Math.ceil(count + slotCount / SLOTS_PER_VALUE);
 }
 
-/** Records an integer property name. Names beyond the value count occur only in malformed JSON, and are dropped. */
+/** Records an integer property name. Keeps at most `valueCount` names: only malformed JSON can have more. */
 function addName(names: string[] | undefined, digits: string, valueCount: number): void {
   if (digits !== '' && names !== undefined && names.length < valueCount) {
     names.push(digits);
@@ -102,7 +103,10 @@ function checkValueLimits(count: number, slotCount: number, depth: number, maxIn
     throw rejection('INVALID_INPUT', `the body has too many values: maxInputValues=${maxInputValues}`);
   }
   if (count + slotCount / SLOTS_PER_VALUE > MAX_VALUE_COUNT) {
-    const note = slotCount > 0 ? '. A property whose name is an integer can count as a hundred values' : '';
+    const note =
+      slotCount > 0
+        ? '. A property with an integer name can count as a hundred values, because it uses more memory'
+        : '';
     throw rejection('INVALID_INPUT', `the body has too many values: maxValues=${MAX_VALUE_COUNT}${note}`);
   }
   if (depth > MAX_DECODED_DEPTH) {
@@ -119,7 +123,7 @@ function stringEndOf(bytes: Buffer, start: number): number {
   return at;
 }
 
-/** Returns the JSON string at `start` if it is a short integer, otherwise ''. Handles `\u003N` escapes. */
+/** Returns the JSON string at `start` if it is a short integer, otherwise ''. Digits may be escaped as `\u003N`. */
 function digitsAt(bytes: Buffer, start: number): string {
   let digits = '';
   for (let at = start; bytes[at] !== QUOTE; at++) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Stored messages as JSON. */
+/** Encodes a topic's stored messages as JSON. */
 import { isUtf8 } from 'node:buffer';
 import {
   bufferOf,
@@ -47,7 +47,7 @@ export interface JsonMessage {
   readonly json: string;
 }
 
-/** Encodes one message as JSON. `more` adds fields, and must not be empty. */
+/** Encodes one message as JSON. `more` holds additional fields, and must not be empty. */
 export function* messageToJson(
   topic: string,
   record: DecodedRecord,
@@ -62,8 +62,9 @@ export function* messageToJson(
 }
 
 /**
- * Returns the fields for the value of a message, without braces. The members do not check values, so a value can be
- * malformed. It is then returned as bytes with a `problem`, so that it does not stop all readers.
+ * Returns the JSON fields for a message's value, without the enclosing braces. Cluster members do not validate values,
+ * so a value can be malformed. It is then returned as bytes with a `problem` field, so that it does not block every
+ * reader.
  */
 function* contentsOf(topic: string, { value: bytes, isPacked }: DecodedRecord): Steps<string> {
   if (!isPacked) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The OpenAPI document of a gateway, from its routes. */
+/** Generates a gateway's OpenAPI document from its routes. */
 import { CALL_ERRORS, type CallErrorCode, type JsonSchema } from '@aeron/service-protocol/internal';
 import type { GatewayConfig } from '../config/gateway-config.ts';
 import { DECLARED_STATUS, STATUSES } from './errors.ts';

@@ -7,7 +7,7 @@ import { skipPackedValues } from '@aeron/base/internal';
 import { decode } from '@aeron/service-protocol/internal';
 import { isTag, requireDepth, toJson } from './json.ts';
 
-/** One step decodes about this many bytes, or one longer string. */
+/** One step decodes about this many bytes. A longer string is still decoded in a single step. */
 const STEP_LENGTH = 1024;
 /** Field strings are joined in groups of this size, because each separate string has a large memory overhead. */
 const JOIN_GROUP_SIZE = 64;
@@ -63,7 +63,7 @@ function* arrayToJson(items: Uint8Array, depth: number): Steps<string> {
 function* mapToJson(items: Uint8Array, depth: number): Steps<string> {
   const parts: string[] = [];
   const fields: string[] = [];
-  /** The key shared by all fields so far; empty once the keys differ. */
+  /** The key of the fields seen so far, if they all have the same key; otherwise the empty string. */
   let onlyName: string | undefined;
   for (let start = 0, end = 0; start < items.length; start = end) {
     const keyEnd = endOf(items, start);
@@ -79,7 +79,7 @@ function* mapToJson(items: Uint8Array, depth: number): Steps<string> {
   return isTag(onlyName ?? '') ? `{"$${fields.at(-1)?.slice(1)}}` : `{${[...parts, ...fields].join()}}`;
 }
 
-/** Accepts the same keys as `decode`. A long key that is not a string is rejected without being read. */
+/** Decodes a map key. Accepts the same keys as `decode`, but rejects a long non-string key without reading it. */
 function nameOf(key: Uint8Array): string {
   const isLongString = key[0] === STRING_16 || key[0] === STRING_32;
   const name = key.length <= STEP_LENGTH || isLongString ? decode(key) : undefined;

@@ -9,17 +9,17 @@ import { RequestError } from './errors.ts';
 const MAX_EARLY_CHUNK_COUNT = 32;
 
 export class Request extends IncomingMessage {
-  /** This field is only declared, because Node sets it before any field of this class could be initialized. */
+  /** Uses `declare`, because Node sets this field in the base constructor, and an initializer would overwrite it. */
   declare offersUpgrade: boolean;
   /** The body chunks that arrived before the gateway started reading the body. */
   #earlyChunks: Buffer[] = [];
 
   /**
-   * Ignores offers to upgrade to anything but a WebSocket. Java's HTTP client offers an upgrade to HTTP/2 with each
-   * request, and Node would otherwise not serve such a request as an ordinary one.
+   * Ignores offers to upgrade to anything but a WebSocket. Java's HTTP client offers an HTTP/2 upgrade with each
+   * request, which would otherwise keep Node from serving it as an ordinary request.
    *
    * A request on a destroyed socket counts as an upgrade, because only that stops the parser. The parser would
-   * otherwise continue with all received data, which can be thousands of requests.
+   * otherwise go on to parse all received data, which can be thousands of requests.
    */
   get upgrade(): boolean {
     return (
@@ -32,7 +32,7 @@ export class Request extends IncomingMessage {
     this.offersUpgrade = isOffered;
   }
 
-  /** Applies back pressure until the body is read. Early chunks are joined, since each costs hundreds of bytes. */
+  /** Applies back pressure until the body is read. Buffered chunks are merged, as each has a large overhead. */
   override push(chunk: Buffer | null): boolean {
     if (chunk === null || this.readableFlowing) {
       this.#flush();

@@ -23,11 +23,11 @@ import { parseTime } from './json.ts';
 const MAX_WAIT_MS = 50_000;
 
 export interface Parameter<Kind extends Field = Field> {
-  /** Where the request has this parameter. `body` means a field of the JSON object in the body. */
+  /** The part of the request that carries this parameter. `body` means a field of the JSON object in the body. */
   readonly in: 'path' | 'query' | 'header' | 'body';
   readonly kind: Kind;
   readonly doc?: string;
-  /** A parameter without this property is required. */
+  /** The default value. A parameter without a `default` property is required. */
   readonly default?: unknown;
 }
 
@@ -51,7 +51,7 @@ export interface RouteCall extends Client {
 export interface Route<Named extends RouteParameters = RouteParameters> {
   readonly id: string;
   readonly method: 'GET' | 'POST';
-  /** As in OpenAPI: `/topics/{topic}`. */
+  /** The path template, as in OpenAPI: `/topics/{topic}`. */
   readonly path: string;
   readonly doc: string;
   /** True if the route never changes anything. */
@@ -59,16 +59,16 @@ export interface Route<Named extends RouteParameters = RouteParameters> {
   readonly parameters: Named;
   /** For a route that reads its body itself: the schema for each media type. */
   readonly content?: Readonly<Record<string, JsonSchema>>;
-  /** The service's limit, if the body is the input of one of its calls. */
+  /** The service's limit on the number of values in an input, if the body is the input of one of its calls. */
   readonly maxInputValues?: number;
   readonly result: JsonSchema;
-  /** Returns the topic, start and filter to follow if the client accepts an event stream. */
+  /** Returns the topic, start position and filter to stream, if the client accepts server-sent events. */
   streamOf?(input: RouteInput<Named>): ReadSelection;
   /** Handles a request. @returns a value for `JSON.stringify`, which is ignored if the route has already responded. */
   run(call: RouteCall, input: RouteInput<Named>): Promise<unknown>;
 }
 
-/** Infers the type of the input from the parameters. */
+/** Defines a route. It exists only so that TypeScript infers the input type from `parameters`. */
 export function route<const Named extends RouteParameters>(row: Route<Named>): Route {
   return row as unknown as Route;
 }

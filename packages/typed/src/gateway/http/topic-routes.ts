@@ -94,7 +94,7 @@ const publish = route({
       at: at === undefined ? at : parseTime(at),
       headers: headers === undefined ? headers : (parseJson(Buffer.from(headers), 'headers') as Record<string, string>),
     });
-    // The body is parsed only after the topic is opened at the leader, which rejects a caller without permission.
+    // Parse the body lazily, only after the leader has opened the topic and thereby checked the caller's permission.
     let record: Uint8Array | undefined;
     const build = (): Uint8Array => {
       record ??= isJson
@@ -128,7 +128,7 @@ const publish = route({
   },
 });
 
-/** Opens a topic, or creates it. `checkMessage` throws for an invalid message, which must not create the topic. */
+/** Opens or creates a topic. `checkMessage` runs before a creation, so that an invalid message creates no topic. */
 async function open(
   { link, signal }: RouteCall,
   topic: string,
@@ -207,7 +207,7 @@ async function readPage(call: RouteCall, input: Read, waitMs: number): Promise<R
   const { link, signal } = call;
   const readAt = (from: Read['from']): Read => ({ ...input, from, maxBytes: link.readLength });
   let result = await link.query('aeron.read', readAt(input.from), { signal });
-  // One read skips only a limited number of filtered events, so keep reading until a message or the end.
+  // One read skips only a limited number of filtered events, so repeat it until it finds a message or the end.
   if (result.batches.length === 0 && result.next.offset > result.start.offset) {
     const end = await link.query('aeron.locate', { topic: input.topic, from: 'now' }, { signal });
     while (result.batches.length === 0 && result.next.offset < end.offset) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The HTTP routes for shared work. Each `take` request acts as a separate worker, which gets one lease and stops. The
- * cluster keeps the lease, and the receipt of a message names that lease. So a client can report on the message through
- * any gateway. See docs/internals/typed-services.md#the-gateway.
+ * The HTTP routes for shared consumers. Each `take` request acts as a separate worker, which gets one lease and stops.
+ * The cluster keeps the lease, and each message's receipt identifies that lease. So a client can acknowledge, fail or
+ * extend a message through any gateway. See docs/internals/typed-services.md#the-gateway.
  */
 import { randomInt } from 'node:crypto';
 import { fail, mixHashString } from '@aeron/base/internal';
@@ -45,11 +45,9 @@ import {
 import { TOPIC_PARAMETERS } from './topic-routes.ts';
 
 const MAX_COUNT = 1000;
-/** The maximum number of takes whose receipts one report may contain. Each take needs its own command. */
+/** The receipts in one request may come from at most this many `take` requests, since each needs its own command. */
 const MAX_REPORTED_TAKES = 100;
-/**
- * The minimum wait for a take. Even available messages take time, because the leader may have to replicate the lease.
- */
+/** The minimum wait of a `take`. Even if messages are available, the leader may first have to replicate the lease. */
 const MIN_WAIT_MS = 250;
 const PATH = '/topics/{topic}/consumers/{consumer}';
 const ANY_DURATION = duration(0, MAX_DURATION_MS);
@@ -66,7 +64,7 @@ const DEADLINE = {
   doc: 'A message is redelivered unless it is acknowledged, failed or extended within this time.',
 } as const;
 
-/** The input of a final take, which stops the worker without requesting messages or renewing a lease. */
+/** The input of a worker's final `aeron.take`, which stops it without requesting messages or renewing a lease. */
 const LAST_TAKE = {
   received: 0,
   isStopping: true,
@@ -135,8 +133,8 @@ const take = route({
       backoffMs: backoff === undefined ? null : parseMs(backoff),
       maxBackoffMs: maxBackoff === undefined ? null : parseMs(maxBackoff),
     };
-    // The commands get no abort signal. They continue after the client disconnects, because the messages that they
-    // lease must be released.
+    // The commands get no abort signal. They must continue after the client disconnects, so that any leased messages
+    // are released.
     await link.withStart(topic, parsePosition(from) ?? fail('position was not validated'), signal, (start) =>
       link.command('aeron.join', { ...joinInput, from: start }),
     );
@@ -176,7 +174,7 @@ function* takenToJson(messages: readonly Steps<string>[]): Steps<string> {
   return `{"messages":[${texts.join()}]}`;
 }
 
-/** Sends one take that confirms and extends the lease, and stops the worker. @returns the leased messages. */
+/** Sends one `aeron.take` that confirms and extends the lease, and stops the worker. @returns the leased messages. */
 async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leaseMs: number, scope: number) {
   const { lease, ids, hidden, unread, offsets, timesMs, maxDeliveries } = leased;
   const redeliveries = new Map(leased.redeliveries.map((redelivery) => [redelivery.index, redelivery]));
@@ -187,9 +185,9 @@ async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leas
     received: lease,
     done: [{ lease, ids: ids.filter((_, index) => hidden.includes(index)) }],
     released: [{ lease, ids: unread }],
-    // The response to the extension lists in `lost` the messages that went to other workers in the meantime. With
-    // `isIsolated`, losing this worker counts as a failure of a possible poison message, so that the message can become
-    // a dead letter.
+    // The response's `lost` lists the messages that were reassigned to other workers in the meantime. `isIsolated`
+    // marks a possible poison message: if this worker disappears, that counts as a failure of the message, so that it
+    // can become a dead letter.
     extended: visibleIds.map(([index, id]) => ({
       lease,
       id,
@@ -215,8 +213,8 @@ async function confirm({ link }: RouteCall, worker: Worker, leased: Leased, leas
 }
 
 /**
- * Reports the outcome of messages, with one command per worker that took them, so that the cluster can remove the
- * workers that are done.
+ * Acknowledges, fails or extends messages. It sends one command for each worker that took some of them, so that the
+ * cluster can remove the workers that are done.
  *
  * @returns the receipts of the messages whose leases were lost.
  */

@@ -33,7 +33,8 @@ const PROCESS_LIMITS = '/proc/self/limits';
 const SERVER_OPTIONS = {
   IncomingMessage: Request as typeof IncomingMessage,
   maxHeaderSize: GATEWAY_LIMITS.headBytes,
-  // Otherwise Node itself would respond to a request with no host or an unknown `Expect` header, outside all limits.
+  // Otherwise Node would itself reject a request without a `Host` header, bypassing the gateway's limits. The
+  // `checkExpectation` listener below does the same for an unknown `Expect` header.
   requireHostHeader: false,
   headersTimeout: GATEWAY_LIMITS.arrivalMs,
   requestTimeout: GATEWAY_LIMITS.arrivalMs + GATEWAY_LIMITS.drainMs,
@@ -72,7 +73,7 @@ export async function listen(
   const { server, renewCertificate } = serverOf(config, onError);
   const webSockets = new WebSocketServer(WEB_SOCKET_OPTIONS);
   const api = new HttpApi(accessControl, acceptor);
-  server.maxHeadersCount = GATEWAY_LIMITS.headerCount + 1; // Node drops the rest; one extra reveals an excess
+  server.maxHeadersCount = GATEWAY_LIMITS.headerCount + 1; // Node drops further headers; +1 lets us detect too many
   watchConnections(server, accessControl);
   server.on('checkExpectation', (request, response) => api.onRequest(request, response));
   server.on('request', (request, response) => api.onRequest(request, response));
@@ -81,8 +82,8 @@ export async function listen(
     if (socketState !== undefined) {
       accessControl.unauthenticated.onArrival(socketState);
     }
-    // Only errors of the HTTP parser get a response. And no earlier request may be open, or the client would mistake
-    // the error response for the response to that request.
+    // Respond only to HTTP parser errors, and only if no earlier request is pending. Otherwise the client would mistake
+    // the error response for the response to that earlier request.
     if (code?.startsWith('HPE_') && socket.writable && socketState?.requests.size === 0) {
       const status = code === 'HPE_HEADER_OVERFLOW' ? 431 : 400;
       rejectOnSocket(socket, new RequestError(status, `the request is not valid HTTP: ${message}`));
@@ -134,7 +135,7 @@ export async function listen(
 /** Tracks each connection from the moment that it is accepted, before any TLS handshake. */
 function watchConnections(server: Server, accessControl: AccessControl): void {
   const { sockets, unauthenticated, config } = accessControl;
-  // Take over Node's listener that starts the TLS handshake, so that the expensive handshakes can be queued.
+  // Remove Node's listener that starts the TLS handshake, and call it later, so that handshakes can be queued.
   const [beginHandshake] =
     config.tls === undefined ? [] : (server.listeners('connection') as ((socket: Socket) => void)[]);
   if (beginHandshake !== undefined) {
@@ -167,7 +168,7 @@ function serverOf({ tls }: GatewayConfig, onError: OnError): { server: Server; r
       throw new Error('the key does not match the certificate');
     }
     createSecureContext({ cert, key });
-    // Disable renegotiation, which costs the gateway a signature and the client almost nothing.
+    // Disable TLS renegotiation, which makes the gateway compute a signature but costs an attacker almost nothing.
     return { cert, key, secureOptions: constants.SSL_OP_NO_RENEGOTIATION };
   });
   const server = createSecureServer({ ...SERVER_OPTIONS, pauseOnConnect: true, ...files.value });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Distinguishes a client whose machine has died from one whose event loop is blocked. Neither sends data, but the
- * kernel of the second still sends a TCP keep-alive each second. This code does no I/O. See
+ * Distinguishes a client whose machine has died from one whose event loop is blocked. Neither sends data, but a blocked
+ * client's kernel still sends a TCP keep-alive each second. This code does no I/O. See
  * docs/internals/typed-services.md#the-gateway.
  */
 
@@ -18,7 +18,7 @@ const MIN_KEEPALIVE_COUNT = 5;
 export interface WatchedSocket {
   /** Whether a proxy is known to be the other end of the TCP connection. */
   readonly isProxied: boolean;
-  /** Whether the gateway has stopped reading. */
+  /** Whether the gateway has paused reading from this socket. */
   isPaused(): boolean;
   /** The number of TCP segments received, if the system reports it. */
   segmentCount(): number | undefined;
@@ -30,7 +30,7 @@ export class Liveness {
   #idleCount = 0;
   #segmentCount: number | undefined;
   #wasPaused = false;
-  /** The values of `#idleCount` at the recent checks that found new segments. */
+  /** The values of `#idleCount` at those recent checks that saw new TCP segments. */
   #keepalives: number[] = [];
 
   constructor(socket: WatchedSocket) {
@@ -38,8 +38,8 @@ export class Liveness {
   }
 
   onData(): void {
-    // Data that has waited in the kernel while reading was paused does not prove liveness, because it may come from a
-    // client that has died since.
+    // Data that was buffered in the kernel while reading was paused does not prove liveness, because the client may
+    // have died since it sent that data.
     if (!this.#wasPaused || this.#segmentCount === undefined || this.#segmentCount !== this.#socket.segmentCount()) {
       this.#idleCount = 0;
       this.#wasPaused = false;
@@ -64,7 +64,7 @@ export class Liveness {
     if (count <= PING_CHECK_COUNT) {
       this.#keepalives = [];
     } else if (isPaused && (hasNewSegments || before === undefined)) {
-      this.#idleCount = PING_CHECK_COUNT; // the client's data may be waiting in the kernel
+      this.#idleCount = PING_CHECK_COUNT; // reading is paused, so the kernel may hold client data
       this.#keepalives = [];
     } else if (hasNewSegments && !socket.isProxied) {
       this.#keepalives.push(count);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The WebSocket of a thin client. This file checks its tokens and bounds its frames. The relay does the rest. */
+/** The WebSocket of a thin client. This file verifies its tokens and limits its frames, which the relay forwards. */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { receivedSegmentCount } from '@aeron/core/internal';
@@ -36,9 +36,9 @@ const MAX_UNAUTHENTICATED_LENGTH = 2 * MAX_TOKEN_LENGTH;
 /** The memory overhead per socket chunk. It matters if a client sends single bytes. */
 const CHUNK_OVERHEAD_LENGTH = 256;
 const MAX_CONTROL_VALUES = 64;
-/** The time for a client to read why it was rejected. */
+/** How long the socket stays open after a close, so that the client can read why it was rejected. */
 const LINGER_MS = 1000;
-/** The maximum unsent bytes with which a closed connection may linger, since they no longer count against a quota. */
+/** A closed connection with more unsent bytes than this is destroyed at once, because no quota covers them any more. */
 const MAX_LINGER_LENGTH = 32 * 1024;
 /** The heap that an unsent frame takes in addition to its bytes. */
 const FRAME_OVERHEAD_LENGTH = 512;
@@ -53,7 +53,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
   readonly #socket: Socket;
   readonly #acceptor: RelayAcceptor;
   #connection: Connection | undefined;
-  /** The number of `open` frames with unsent responses. It is limited in case the client does not read. */
+  /** The number of `open` frames whose responses are not sent yet. It is limited, in case the client never reads. */
   #openCount = 0;
   #openPromise: Promise<void> | undefined;
   #unauthenticatedLength = 0;
@@ -66,7 +66,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
   #completedLength = 0;
   #unsentCount = 0;
   #wantsParts = false;
-  /** Whether a chunk of a large frame has arrived since the last check, and nothing was sent after it. */
+  /** Whether part of a large frame has arrived, and nothing has been sent to the client since. */
   #needsPong = false;
   readonly #liveness: Liveness;
   #livenessTimer: NodeJS.Timeout | undefined;
@@ -161,7 +161,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
       const durationMs = DEAD_CHECK_COUNT * LIVENESS_INTERVAL_MS;
       this.end(rejection('UNAVAILABLE', `the client stalled or lost its connection: durationMs=${durationMs}`));
     } else if (this.#needsPong && !this.hasEnded && this.#webSocket.bufferedAmount === 0) {
-      this.send(PONG); // the client's pings wait behind its large frame
+      this.send(PONG); // the client's own pings are stuck behind its large frame
     }
   }
 
@@ -192,7 +192,10 @@ export class WebSocketPeer extends ClientAccess implements Peer {
   #onOpen(frame: Buffer, isBinary: boolean): void {
     const open = isBinary ? decodeControlFrame(frame) : undefined;
     if (open?.type !== 'open') {
-      throw rejection('INVALID_MESSAGE', `expected binary frames, and a valid "open" first: kind=${frame[0]}`);
+      throw rejection(
+        'INVALID_MESSAGE',
+        `frames must be binary, and the first one must be a valid "open" frame: kind=${frame[0]}`,
+      );
     }
     if (++this.#openCount > GATEWAY_LIMITS.pipelinedCount) {
       throw rejection('LIMIT_REACHED', `too many tokens are awaiting verification: count=${this.#openCount}`);
@@ -212,8 +215,8 @@ export class WebSocketPeer extends ClientAccess implements Peer {
   }
 
   /**
-   * Responds to a ping unless data is waiting to be sent. Such data proves liveness just as well, and skipping the pong
-   * keeps pongs from piling up.
+   * Responds to a ping, unless data is waiting to be sent. That data proves liveness just as well, and skipping the
+   * pong keeps pongs from piling up.
    */
   #onPing(data: Buffer): void {
     if (this.#webSocket.bufferedAmount === 0) {
@@ -222,9 +225,7 @@ export class WebSocketPeer extends ClientAccess implements Peer {
     }
   }
 
-  /**
-   * Charges an incomplete frame to the caller's quota. `ws` limits only one frame, not the sum over all connections.
-   */
+  /** Charges an incomplete frame to the caller's quota. The `ws` library limits each frame, but not their total. */
   #afterChunk(length: number): void {
     const pendingLength = Math.max(0, this.#partLength + length - this.#completedLength);
     // `pendingLength` can be too high, because fragment headers are not subtracted. Cap it at the chunk length after

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Shares the gateway's own cluster session among the callers that it reads for. The leader treats that session as one
- * caller and handles its queries in order, so only a few may be in flight. The others wait here in a fair queue.
+ * Sends the queries of all shared reads through the gateway's own cluster session. The leader treats that session as
+ * one caller and handles its queries in order, so only a few may be in flight. The others wait here in a fair queue.
  */
 import type { CallInput, Outcome } from '@aeron/service-protocol/internal';
 import { FairQueue } from './fair-queue.ts';
@@ -10,7 +10,7 @@ import type { Task } from './time-slices.ts';
 
 /** The maximum number of unacknowledged queries. Any response acknowledges its query and all earlier ones. */
 const MAX_UNACKED_QUERIES = 64;
-/** A read may be a long poll, so after this many unacknowledged queries, send a no-op with an immediate response. */
+/** Every this many unacknowledged queries, send a no-op to get a response. A long-poll read may not get one soon. */
 const CONFIRM_COUNT = 16;
 /** An unused reader id, which makes `aeron.stop` a no-op. */
 const NO_READER = 0;
@@ -18,8 +18,8 @@ const NO_READER = 0;
 export class GatewayQueries {
   readonly #sessions: Sessions;
   /**
-   * The tasks waiting for window capacity. Their number is bounded: one per client read loop, and one stop per started
-   * reader.
+   * The tasks that wait until `hasCapacity` is true. There is at most one per client read loop, plus one stop request
+   * per started reader.
    */
   readonly #queuedTasks = new FairQueue<Task>();
   #sentCount = 0;
@@ -33,7 +33,7 @@ export class GatewayQueries {
     return this.#sentCount - this.#confirmedCount < MAX_UNACKED_QUERIES;
   }
 
-  /** Runs one step of the task when the window has capacity and its caller is next. */
+  /** Queues a task. One step of it runs once another query may be sent and it is its caller's turn. */
   wait(task: Task): void {
     this.#queuedTasks.add(task.caller, task);
   }
@@ -53,7 +53,10 @@ export class GatewayQueries {
     return cancel;
   }
 
-  /** Stops a reader. The stop is queued under the `caller` that started it, so that stops can't pile up. */
+  /**
+   * Stops a reader. If the request must wait, it uses the turn of the `caller` that started the reader, so that stop
+   * requests can't pile up.
+   */
   stop(caller: string, reader: number): void {
     const step = (): boolean => {
       this.#sessions.sendQuery(this.#sessions.ownSession, 'aeron.stop', { reader });

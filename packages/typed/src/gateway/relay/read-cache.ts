@@ -17,9 +17,9 @@ import type { Session, Sessions } from './sessions.ts';
 
 const MAX_LENGTH = 16 * 1024 ** 2;
 const ENTRY_OVERHEAD_LENGTH = 1024;
-/** The delay before another caller tries the fetch, because the leader may be throttling the first caller. */
+/** How long other callers wait for a fetch before one of them fetches too. The leader may be throttling the first. */
 const FETCH_MS = 100;
-/** After this time, a caller fetches the messages even if others are trying. */
+/** After waiting this long, a caller fetches the messages itself, even if other callers' fetches are pending. */
 const MAX_WAIT_MS = 2000;
 
 type OnOutcome = (outcome: Outcome, isCached?: boolean) => void;
@@ -34,7 +34,7 @@ interface Entry {
 export class ReadCache {
   readonly #sessions: Sessions;
   readonly #host: RelayHost;
-  /** Oldest first. */
+  /** The cache entries, oldest first. */
   readonly #entries = new Map<string, Entry>();
   #length = 0;
 
@@ -43,7 +43,10 @@ export class ReadCache {
     this.#host = host;
   }
 
-  /** Reads in a caller's session, and resolves any reference to messages. @returns a function that cancels the read. */
+  /**
+   * Reads in a caller's session. If the leader returns a reference instead of messages, looks them up in the cache or
+   * fetches them. @returns a function that cancels the read.
+   */
   read(session: Session, input: CallInput<'aeron.read'>, onOutcome: OnOutcome): () => void {
     const resolve = (reference: ReadResult, deadlineMs: number): void => {
       const entry = this.#entryOf(cacheKeyOf(input, reference));
@@ -51,7 +54,8 @@ export class ReadCache {
       if (entry.result !== undefined && entry.result.next.offset <= reference.next.offset) {
         onOutcome({ code: null, result: READ_RESULT.pack(entry.result) }, true);
       } else if (entry.result !== undefined) {
-        cancel = this.read(session, input, onOutcome); // the caller's permission may not cover newer messages
+        // the cached result extends past the reference, and the caller may lack permission for the rest
+        cancel = this.read(session, input, onOutcome);
       } else if (nowMs >= Math.min(entry.nextFetchMs, deadlineMs)) {
         entry.nextFetchMs = nowMs + FETCH_MS;
         cancel = this.#fetch(session, input, reference, onOutcome);
@@ -70,7 +74,7 @@ export class ReadCache {
     return () => cancel();
   }
 
-  /** Clears the cache. Call it when the leader is lost, because the audience ids in the keys are per leader. */
+  /** Clears the cache. Call it when the leader is lost, because the keys contain ids that only that leader knows. */
   clear(): void {
     this.#entries.clear();
     this.#length = 0;

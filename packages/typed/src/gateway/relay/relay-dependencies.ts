@@ -18,9 +18,9 @@ export interface Peer {
    * implementation may close connections, but must not send before it returns.
    */
   onOutcome?(requestId: number, outcome: Outcome): void;
-  /** Stops the delivery of frames. Frames that were already read may still arrive. */
+  /** Stops reading frames from the client. Frames that were already read may still arrive. */
   pause(): void;
-  /** Resumes the delivery of frames. The peer must not call the `Connection` before this method returns. */
+  /** Resumes reading frames from the client. The peer must not call the `Connection` before this method returns. */
   resume(): void;
   /**
    * Called after the relay has sent `rejected` and removed the connection. The peer must free its buffered frames soon.
@@ -48,14 +48,14 @@ export interface RelayAcceptor {
   accept(caller: string, peer: Peer): Connection;
 }
 
-/** The gateway's own session with the cluster. Each call that returns false has sent nothing, and may be retried. */
+/** The gateway's own session with the cluster. A method that returns false has sent nothing, and may be retried. */
 export interface Upstream {
   /** Why no leader accepts messages; undefined while one does. Once it is set, it stays set until `onLeader`. */
   readonly unavailableReason: string | undefined;
   readonly incarnationId: string | undefined;
   /** The maximum message length for `offer`, in bytes. */
   readonly maxRequestBytes: number;
-  /** Requests the session of a connection. The listener gets `onOpened` or `onClosed`. */
+  /** Asks the leader to open a session for a client connection. The listener gets `onOpened` or `onClosed`. */
   openSession(connectionId: number, caller: string): boolean;
   closeSession(connectionId: number): boolean;
   offer(sessionId: number, message: Uint8Array, isQuery: boolean): boolean;

@@ -33,14 +33,15 @@ import { type Task, TimeSlices } from './time-slices.ts';
 const CHECK_INTERVAL_MS = 1000;
 const DRAIN_INTERVAL_MS = 5;
 /**
- * Seconds without a leader before the client is notified, and before the client is disconnected so that it tries
- * another gateway.
+ * After this many one-second checks without a leader, the relay first notifies the client, and later disconnects it so
+ * that it tries another gateway.
  */
 const UNAVAILABLE_CHECK_COUNT = 3;
 const TIMEOUT_CHECK_COUNT = 10;
 /**
- * Seconds of silence before a client is disconnected. It matches the UDP session timeout, so a blocked event loop is
- * tolerated equally (docs/internals/typed-services.md#consumers). `Liveness` detects a dead machine much sooner.
+ * A client is disconnected after this many seconds without a frame. The value equals the UDP session timeout, so both
+ * kinds of client may block their event loop for equally long (docs/internals/typed-services.md#consumers). `Liveness`
+ * detects a dead machine much sooner.
  */
 const IDLE_CHECK_COUNT = 300;
 /** The relay stops reading a client's requests while more than this many bytes of its responses are unread. */
@@ -50,9 +51,7 @@ const MAX_CONNECTION_LENGTH = 32 * 1024 ** 2;
 const MAX_TOTAL_LENGTH = 128 * 1024 ** 2;
 /** The relay adds up the memory of all connections whenever the sum may have grown by this many bytes. */
 const CHECK_LENGTH = 16 * 1024 ** 2;
-/**
- * The maximum length of a query that may use a shared read, since the gateway retains it. Longer ones are forwarded.
- */
+/** Longer queries are forwarded to the leader instead of using a shared read, which would keep them in memory. */
 const MAX_FOLLOW_LENGTH = 1024;
 const MAX_TEXT_LENGTH = 1000;
 const READ_INPUT = mapOf(BUILT_IN_CALLS['aeron.read'].fields);
@@ -154,8 +153,8 @@ export class Relay implements RelayAcceptor {
 }
 
 /**
- * Chooses connections to close until the rest fit in `maxLength`: always the largest connection of the caller that uses
- * the most memory.
+ * Chooses connections to close until the rest fit in `maxLength` bytes. Each choice is the largest connection of the
+ * caller that uses the most memory.
  */
 export function chooseEvicted<Holder extends { readonly caller: string; readonly heldBytes: number }>(
   connections: readonly Holder[],
@@ -200,7 +199,9 @@ class RelayedConnection implements Connection, SessionListener, FollowerOwner, T
   awaitsDrain = false;
   readonly #dependencies: RelayDependencies;
   readonly #peer: Peer;
-  /** The frames queued for the caller's time slice. Reading from the client is paused while there are any. */
+  /**
+   * The received frames that wait for the caller's time slice. While there are any, reading from the client is paused.
+   */
   readonly #inbox: Uint8Array[] = [];
   #inboxLength = 0;
   /** `ready`: the relay has sent a `ready` frame and awaits `begin`. This handshake repeats with each new leader. */

@@ -18,17 +18,17 @@ import {
 import type { RelayHost, Upstream, UpstreamListener } from './relay-dependencies.ts';
 
 const RETRY_DELAY_MS = 1;
-/** A caller sends about this many bytes per round. */
+/** A caller may send about this many bytes in one round-robin turn. */
 const QUANTUM_LENGTH = 64 * 1024;
 /** The heap that a queued message takes in addition to its bytes. */
 export const WAITING_OVERHEAD_LENGTH = 256;
 /**
- * The rate limit per caller and period. It bounds what the leader must buffer before the leader's throttle request
- * reaches the gateway.
+ * The rate limit: the messages that one caller may send per period. It bounds what the leader must buffer until its
+ * request to throttle the caller reaches the gateway.
  */
 const PERIOD_MESSAGE_COUNT = 256;
 const PERIOD_MS = 4;
-/** The maximum pending `aeron.follow` requests per caller. The leader would admit hundreds, delaying other callers. */
+/** The limit on a caller's pending `aeron.follow` requests. The leader would accept hundreds, which delays others. */
 const MAX_FOLLOW_COUNT = 16;
 /**
  * The ids of the gateway's own queries start here. MessagePack encodes such a large id with the marker `UINT_64`. So a
@@ -80,11 +80,11 @@ export interface Session {
   /** Undefined for the gateway's own session. */
   readonly listener: SessionListener | undefined;
   readonly waiting: Set<Queued>;
-  /** The gateway's own pending queries in this session, by id. */
+  /** The callbacks of the pending queries that the gateway itself sent in this session, by request id. */
   readonly pendingQueries: Map<number, (outcome: Outcome) => void>;
   /** The ids of the `aeron.follow` requests that are pending, including cancelled ones. */
   readonly followIds: number[];
-  /** Whether an open request for this session was sent to any leader. */
+  /** Whether any leader was asked to open this session. */
   wasAnnounced: boolean;
   /** The memory that the messages in `waiting` take, in bytes. */
   waitingLength: number;
@@ -163,8 +163,9 @@ export class Sessions implements UpstreamListener {
   }
 
   /**
-   * Sends a query on the gateway's behalf, with the permissions of `session`. The id is random, so that the session's
-   * client can't forge the response by reusing it. @returns a function that cancels and dequeues the query.
+   * Sends a query on the gateway's behalf, with the permissions of `session`. The request id is random, so that the
+   * session's client can't forge the response by sending a request with the same id. @returns a function that cancels
+   * and dequeues the query.
    */
   sendQuery<Name extends BuiltInQuery>(
     session: Session,
@@ -186,7 +187,7 @@ export class Sessions implements UpstreamListener {
     };
   }
 
-  /** An id for a query or a reader, which no client can guess. */
+  /** Returns a random id for a query or a reader of the gateway, so that no client can guess it. */
   newOwnId(): number {
     return FIRST_OWN_ID + (this.#host.randomInt32() >>> 12) * 2 ** 32 + (this.#host.randomInt32() >>> 0);
   }
@@ -349,7 +350,7 @@ export class Sessions implements UpstreamListener {
     });
   }
 
-  /** Sends the queued messages round-robin. A caller with more is re-added to the set, so this loop visits it again. */
+  /** Sends the queued messages round-robin. A caller with messages left is re-added, so the loop visits it again. */
   #sendWaiting(): void {
     for (const callerSessions of this.#busyCallers) {
       if (

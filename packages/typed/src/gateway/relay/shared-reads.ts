@@ -31,7 +31,8 @@ import { TopicTail } from './topic-tail.ts';
 const MAX_REQUESTS_PER_FOLLOWER = 8;
 /**
  * The follower limits, in total and per caller. Further reads are forwarded to the leader, where they count against the
- * caller's quota. Each connection may have one follower regardless, so that a few callers can't lock out the rest.
+ * caller's quota. Even at the limit, each connection may have one follower, so that a few callers can't lock out the
+ * rest.
  */
 const MAX_FOLLOWER_COUNT = 40_000;
 const MAX_CALLER_FOLLOWER_COUNT = 20_000;
@@ -40,14 +41,14 @@ const FOLLOWER_LENGTH = 1024;
 const NAME_LENGTH = 32;
 const MAX_READ_LENGTH = 256 * 1024;
 const MIN_READ_LENGTH = 4 * 1024;
-/** The byte budget for responses. Divided by the follower count, it gives the approximate limit for one response. */
+/** The memory budget for all responses. Divided by the follower count, it gives the approximate limit for one. */
 const RESPONSES_LENGTH = 16 * 1024 ** 2;
-/** The memory limit for the cached tails (newest messages) of all shared reads, and the maximum age of a message. */
+/** The memory limit for the cached messages of all shared reads, and how long a message stays cached. */
 const TAILS_LENGTH = 32 * 1024 ** 2;
 const TAIL_AGE_MS = 3000;
 /** The maximum age of a cached message while followers wait for a time slice, so that they need not refetch it. */
 const BUSY_TAIL_AGE_MS = 30_000;
-/** The lag, in messages, above which a follower pipelines its reads if they fit into `RESPONSES_LENGTH`. */
+/** A follower that lags by more messages than this pipelines its reads, if they fit into `RESPONSES_LENGTH`. */
 const BACKLOG_COUNT = 1000;
 
 export type FollowInput = Pick<CallInput<'aeron.read'>, 'topic' | 'maxBytes' | 'only'> & { readonly from: Start };
@@ -87,7 +88,6 @@ interface SharedRead {
   readonly followers: Set<Follower>;
   /** The followers that have reached the end of the tail, and wait for new messages. */
   readonly waiting: Set<Follower>;
-  /** The followers that were woken, and wait for a time slice. */
   readonly due: Set<Follower>;
   tail: TopicTail;
   /** The reader on the leader that fetches the messages after the end of `tail`. */
@@ -140,7 +140,7 @@ export class SharedReads {
     return true;
   }
 
-  /** Removes a follower. @param outcome the response to its pending requests. */
+  /** Removes a follower. @param outcome the response that each of its pending requests gets. */
   end(follower: Follower, outcome?: Failure): void {
     const { owner } = follower;
     const requestIds = follower.requestIds.splice(0);
@@ -158,7 +158,7 @@ export class SharedReads {
     }
   }
 
-  /** Resumes serving a connection's followers. Each moves to the back after it is served, so that none starves. */
+  /** Resumes serving a connection's followers. Each served follower moves to the end of the map, so none starves. */
   resume(owner: FollowerOwner): void {
     for (const follower of owner.awaitsDrain ? [] : [...owner.followers.values()]) {
       if (!owner.awaitsDrain && owner.followers.delete(follower.id)) {
@@ -171,13 +171,13 @@ export class SharedReads {
   /** Drops old messages from the tails. Call it about once a second. */
   check(): void {
     for (const shared of this.#reads.values()) {
-      // Skip the size limit while followers are due. One large message can exceed the limit, and if it were dropped,
-      // each follower would have to refetch it.
+      // Skip the size limit while woken followers wait for a time slice. One large message can exceed the limit, and if
+      // it were dropped, each follower would have to refetch it.
       this.#trim(shared, { keepsLength: shared.due.size > 0 });
     }
   }
 
-  /** Serves as many requests as the tail has messages for, and asks the leader for what is missing. */
+  /** Serves a follower's pending requests from the cached messages, and asks the leader for any missing messages. */
   #serveFollower(follower: Follower): void {
     while (follower.requestIds.length > 0 && follower.cancelQuery === undefined && !follower.owner.awaitsDrain) {
       const { cursor, shared } = follower;
@@ -216,7 +216,7 @@ export class SharedReads {
     const { topic, from, only } = follower.input;
     this.#requestFor(follower, 'aeron.follow', { topic, from: follower.cursor ?? from }, (result) => {
       const { start, end, audience, hasSameVisibility } = result as CallResult<'aeron.follow'>;
-      // Filtering costs the leader work, so share a filtered read only within one caller, who is charged for it.
+      // Filtering is work for the leader, so a filtered read is shared only within one caller, who is charged for it.
       const caller = hasSameVisibility && only === null ? undefined : follower.caller;
       const key = JSON.stringify([topic, audience, caller, only]);
       // After a permission change, all followers rejoin at about the same position. Start the new shared read there, so
@@ -283,7 +283,7 @@ export class SharedReads {
       if (result.next.offset > from.offset) {
         this.#deliver(follower, result);
       } else if (follower.shared !== undefined) {
-        this.#closeSharedRead(follower.shared); // the shared tail belongs to a deleted topic with the same name
+        this.#closeSharedRead(follower.shared); // the cached messages belong to a deleted topic with the same name
       }
     });
   }
@@ -305,7 +305,7 @@ export class SharedReads {
     });
   }
 
-  /** Fetches the messages after the tail from the leader. Called only on demand, so slow followers cause no work. */
+  /** Fetches the next messages from the leader. Runs only when a follower needs them, so slow ones cause no work. */
   #fetch(shared: SharedRead, follower: Follower, from: TopicCursor): void {
     if (shared.cancelQuery !== undefined) {
       return;
@@ -389,7 +389,7 @@ export class SharedReads {
     }
   }
 
-  /** Serves the followers that wait at the end of the tail. `isDeferred` queues them, to avoid re-entrancy. */
+  /** Serves the followers that wait for new messages. `isDeferred` queues them instead, to avoid re-entrancy. */
   #wake(shared: SharedRead, { isDeferred = false } = {}): void {
     const { waiting, due } = shared;
     const endMs = this.#host.nowMs() + ITERATION_MS;
@@ -397,7 +397,7 @@ export class SharedReads {
     waiting.clear();
     for (const follower of woken) {
       if (follower.shared === shared) {
-        due.add(follower); // serving an earlier follower can have ended this one
+        due.add(follower); // only if serving an earlier follower has not removed this one
       }
       if (isDeferred || this.#host.nowMs() >= endMs) {
         this.#slices.queue(follower);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Shares the time of the gateway's thread among the callers. Work is measured in time, because its length in bytes says
- * little about its cost. See docs/internals/typed-services.md#the-gateway.
+ * Shares the time of the gateway's thread among the callers. Work is measured in time, because the size of a request
+ * says little about its cost. See docs/internals/typed-services.md#the-gateway.
  */
 import { portableHost } from '@aeron/thin-client/internal';
 import { FairQueue } from './fair-queue.ts';
@@ -11,7 +11,7 @@ import type { RelayHost } from './relay-dependencies.ts';
 export const ITERATION_MS = 1;
 /** The length of one caller's time slice. */
 const SLICE_MS = 0.25;
-/** In each period, a caller may work for `ITERATION_MS` without queueing. */
+/** In each period of this length, a caller's tasks may run for `ITERATION_MS` before they are queued. */
 const PERIOD_MS = 4;
 const RANDOM_COUNT = 1024;
 
@@ -51,7 +51,7 @@ export class TimeSlices {
   readonly #queue = new FairQueue<Task>();
   readonly #byTopic = new FairQueue<Task>();
   #isTopicNext = false;
-  /** The time that each caller has worked without queueing in this period. */
+  /** The time that each caller's tasks have run immediately, without being queued, in the current period. */
   readonly #spentMs = new Map<string, number>();
   #periodEndMs = 0;
   #isScheduled = false;
@@ -60,7 +60,7 @@ export class TimeSlices {
     this.#host = host;
   }
 
-  /** Runs a task immediately while its caller has time left, and queues the rest. */
+  /** Runs a task immediately while its caller's time budget lasts, and queues the task if work is left. */
   run(task: Task): void {
     const { caller } = task;
     let hasMoreWork = true;

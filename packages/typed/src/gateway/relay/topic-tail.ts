@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The newest messages of a topic, as one shared read fetched them. It has no gaps, and does no I/O. */
+/** Caches the newest messages of a topic that one shared read has fetched. The cache has no gaps, and does no I/O. */
 
 import {
   BATCH_OVERHEAD_LENGTH,
@@ -38,7 +38,7 @@ export class TopicTail {
     this.end = result.next;
   }
 
-  /** Discards the oldest responses, until the rest is within both bounds. */
+  /** Discards the oldest responses, until the rest fits in `maxBytes` and none was fetched before `oldestMs`. */
   trim(maxBytes: number, oldestMs: number): void {
     for (let [first] = this.#chunks; first !== undefined; [first] = this.#chunks) {
       if (this.length <= maxBytes && first.fetchedMs >= oldestMs) {

@@ -41,7 +41,7 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
     'aeron.revoke'({ topics }, grant) {
       const existing = topics.grants.permissionsOf(grant.caller, grant.topics);
       const permissions = existing.filter((permission) => !grant.permissions.includes(permission));
-      // Revoking nothing is an error, so that a mistyped name does not look like a successful revocation.
+      // Revoking a permission that was never granted is an error, so that a mistyped name does not look like success.
       if (permissions.length === existing.length) {
         const details = `caller=${grant.caller} permissions=${grant.permissions} topics=${grant.topics}`;
         reject('INVALID_INPUT', `grant not found: ${details}. Specify it as aeron-topics grants shows it`);
@@ -134,7 +134,7 @@ function requireUnusedByOthers({ all, grants }: Topics, caller: string): void {
   }
 }
 
-/** Whether other callers use the topic. Read permission counts as use, and a member's topic always counts as used. */
+/** Whether other callers use the topic. Having read permission counts as use. A member-owned topic is always used. */
 function isUsedByOthers(topic: Topic, isGrantedToOthers: boolean): boolean {
   const isOther = (caller: string): boolean => caller !== topic.owner;
   const consumers = Array.from(topic.consumers.values(), ({ owner }) => owner);
@@ -172,7 +172,7 @@ function deleteOwned(topics: Topics, caller: string, ownedTopics: readonly Topic
     }
   }
   for (const topic of ownedTopics) {
-    // A topic of dead letters is already deleted if its parent topic came earlier in the list.
+    // A dead-letter topic was already deleted with its parent topic, if the parent came earlier in the list.
     if (topics.all.has(topic.name)) {
       topics.delete(topic, nowMs);
     }

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Runs the built-in commands, as their rows in `BUILT_IN_CALLS` describe them. `applyBuiltIn` does exactly the same on
- * all members.
- */
+/** Runs the built-in commands that `BUILT_IN_CALLS` defines. `applyBuiltIn` is deterministic across members. */
 
 import type { ClientSession } from '@aeron/cluster';
 import {
@@ -46,7 +43,7 @@ export function applyBuiltIn(
     hasRun = true;
     return { outcome: { code: null, result: resultCodecOf(name).pack(change()) }, length: 0, hasRun };
   });
-  // `runBuiltIn` sets no `hasRun` in a failure.
+  // A failure from `runBuiltIn` lacks `hasRun`, so add it here.
   return execution.outcome.code === null ? execution : { hasRun, ...execution };
 }
 
@@ -63,7 +60,7 @@ export function checkBuiltIn(
   }).outcome;
 }
 
-/** Checks the caller's permission for a request with its own message type in the envelope, such as `setLimit`. */
+/** Checks the caller's permission for a request that is not a command but a separate message type, like `setLimit`. */
 export function checkRequest(
   dependencies: TopicDependencies,
   session: ClientSession,

@@ -28,12 +28,11 @@ import type { TopicDependencies } from './topic-host.ts';
 import { openedOf } from './topic-settings.ts';
 import { attemptQuery, type WaitingReaders } from './waiting-readers.ts';
 
-/** The maximum page size of a list. It is small, because each consumer's lag may need a disk read. */
+/** The maximum rows per page of a list. It is small, because computing each consumer's lag may need a disk read. */
 const MAX_PAGE_COUNT = 100;
-/** The result of a handler whose response is deferred. */
 const WAITS = Symbol('waits');
 
-/** A query's session, and where it waits: in `readers` on the leader, or in the container on a standby. */
+/** A query's session, and where a long poll waits: in `readers` on the leader, or in the container on a standby. */
 export type QueryOrigin = { readonly session: ClientSession } & (
   | { readonly at: 'leader'; readonly readers: WaitingReaders; readonly requestId: number }
   | { readonly at: 'standby'; readonly query: StandbyQuery }
@@ -193,9 +192,8 @@ export function respondToBuiltIn<Name extends BuiltInQuery>(
 }
 
 /**
- * Whether a query on a standby should wait instead of failing, because the standby may not have a topic, offset or
- * grant yet that the client knows from the leader. The query fails only once the standby's state is newer than the
- * query.
+ * Whether a query on a standby should wait instead of failing. The standby may not yet have a topic, offset or grant
+ * that the client has seen at the leader. The query fails only once the standby's state is newer than the query.
  */
 function mayCatchUp(origin: QueryOrigin): boolean {
   return origin.at === 'standby' && origin.query.ageMs > 0 && origin.query.mayWait;

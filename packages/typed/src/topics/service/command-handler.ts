@@ -14,7 +14,7 @@ import type { Topics } from '../store/topics.ts';
 import type { Guard } from './guard.ts';
 import type { TopicState } from './topic-host.ts';
 
-/** One built-in command that the guard has admitted. */
+/** The context of one built-in command that has passed input validation and the permission check. */
 export interface CommandCall<Name extends BuiltInCommand> {
   readonly guard: Guard;
   readonly sessionId: number;
@@ -22,13 +22,13 @@ export interface CommandCall<Name extends BuiltInCommand> {
   readonly topics: Topics;
   readonly rules: EffectiveRules;
   readonly entryContext: EntryTime;
-  /** Checks the quota of a resource listed in the command's `grows`. @throws Rejection LIMIT_REACHED. */
+  /** Checks the quota of a resource that the command's `grows` field lists. @throws Rejection LIMIT_REACHED. */
   readonly requireCapacity: (resource: (typeof BUILT_IN_CALLS)[Name]['grows'][number], usage: Usage) => void;
 }
 
 /**
  * The handlers of built-in commands. Each runs its checks without side effects, and returns a function that applies the
- * change. So validation before the log can run exactly the same checks.
+ * change. So the leader can run exactly the same checks before the command enters the log.
  */
 export type CommandHandlers<Names extends BuiltInCommand> = {
   readonly [Name in Names]: (call: CommandCall<Name>, input: CallInput<Name>) => () => CallResult<Name>;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The commands about named consumers. See docs/internals/typed-services.md#topics and
+ * The built-in commands for named consumers. See docs/internals/typed-services.md#topics and
  * docs/internals/typed-services.md#workers.
  */
 
@@ -144,7 +144,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     return () => {
       const consumer = existing ?? addSharedConsumer(call, topic, info);
       const { workers } = consumer.deliveries;
-      // A worker that omits a retry option keeps the value that another worker has set.
+      // If a joining worker omits a retry option, the value that another current worker has set stays in effect.
       const previousPolicy = workers.instances.size > 0 ? consumer.policy : NO_POLICY;
       consumer.policy = {
         maxDeliveries: retryOptions.maxDeliveries ?? previousPolicy.maxDeliveries,
@@ -327,7 +327,7 @@ function newExclusiveConsumer(info: NewConsumer, firstEpoch: number): ExclusiveC
   };
 }
 
-/** Limits the number of ids in a report, because each costs a binary search. @throws Rejection INVALID_INPUT. */
+/** Limits the message ids in a worker's report, since each costs a binary search. @throws Rejection INVALID_INPUT. */
 function requireWithinLimit(name: string, lists: CallInput<'aeron.take'>['done']): void {
   const count = lists.reduce((sum, { ids }) => sum + ids.length, 0);
   if (count > MAX_TAKE_COUNT) {
@@ -338,7 +338,7 @@ function requireWithinLimit(name: string, lists: CallInput<'aeron.take'>['done']
   }
 }
 
-/** Rejects outputs with a message id. Storing an id can fail midway, which would break the command's atomicity. */
+/** Rejects a handler's output messages that have an id. Storing an id can fail midway, which would break atomicity. */
 function requireNoIds(records: Uint8Array): void {
   for (let start = 0; start < records.length; start = recordEndOf(records, start)) {
     if (rawIdOf(records, start) !== undefined) {

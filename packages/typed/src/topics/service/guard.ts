@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides whether a caller may make a built-in call, and which events it sees. Each call passes here before any other
- * code reads its input: in the log, in validation, and at a standby. See
+ * Decides whether a caller may make a built-in call, and which events it sees. Every call is checked here before other
+ * code reads its input: when it is applied from the log, validated on the leader, or served by a standby. See
  * docs/internals/typed-services.md#permissions-and-quotas.
  */
 
@@ -32,10 +32,10 @@ import { consumerOwnerOf, rootOf, type Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import type { TopicDependencies, TopicHost } from './topic-host.ts';
 
-/** Decides whether a record is sent. */
+/** Decides whether a record is sent to the reader. */
 export type RecordFilter = (record: Buffer) => boolean;
 
-/** The fields of an input that say what the call is about. */
+/** The input fields that name the topic and the consumer that a call acts on. */
 interface CallSubject {
   readonly topic?: string;
   readonly consumer?: string | null;
@@ -44,12 +44,12 @@ interface CallSubject {
 type RolePermission = 'none' | 'member' | 'admin';
 type PermissionOnTopic = Exclude<RequiredPermission, RolePermission>;
 
-/** The permissions that a service's `topics` function can give without a grant, unless the topic has an ACL. */
+/** The permissions that a service's `topics` permission function can give without a grant, if the topic has no ACL. */
 const SERVICE_GRANTED_PERMISSIONS: readonly TopicPermission[] = ['create', 'publish', 'read', 'consume'];
 const DEFAULT_PERMISSIONS =
   'For PERMISSIONS, use publish, read or read,consume, and add create if the caller creates the topic';
 
-/** The permissions of one session for one call. Each `require` throws a Rejection FORBIDDEN. */
+/** Checks the permissions of one session for one call. A failed check throws a Rejection FORBIDDEN. */
 export class Guard {
   readonly caller: string;
   readonly isMember: boolean;
@@ -106,7 +106,9 @@ export class Guard {
     return this.#isAllowed('manage', nameOf(topic), null);
   }
 
-  /** Whether the caller may describe a consumer of a readable topic. An event consumer is visible only to its users. */
+  /**
+   * Whether the caller may describe a consumer of a topic. On the events topic, the caller must be allowed to use it.
+   */
   mayDescribeConsumer(topic: Topic, consumer: string): boolean {
     return rootOf(topic).kind === 'messages' || this.#mayUseEventConsumer(topic.name, consumer);
   }
@@ -123,8 +125,8 @@ export class Guard {
 
   /**
    * Returns the filter that selects the events for this caller. If the caller owns the consumer, the filter skips the
-   * events that the caller may not see. If the caller runs another owner's consumer, the filter throws FORBIDDEN for
-   * such an event instead. Otherwise the owner would miss that event.
+   * events that the caller may not see. If another caller owns the consumer, the filter throws FORBIDDEN for such an
+   * event, because skipping it would make the owner miss it too.
    *
    * @returns undefined if the caller gets all records, so that the member need not decode them.
    */
@@ -168,7 +170,7 @@ export class Guard {
     return this.#session.keyRole === 'replica';
   }
 
-  /** Whether the code of the service decides who uses topics, so that no grant is needed. */
+  /** Whether the service's `topics` permission function decides who may use topics, so that no grant is needed. */
   #isServiceManaged(): boolean {
     return this.#host.rules.permissions.has('topics');
   }
@@ -241,9 +243,7 @@ export class Guard {
     }
   }
 
-  /**
-   * Whether the caller might see any event. Per-event permissions are assumed to pass; the filter checks them later.
-   */
+  /** Whether the caller might see any event. Per-event permissions count as granted here: the filter checks them. */
   #maySeeAnyEvent(): boolean {
     const { events, permissions } = this.#host.rules;
     return (
@@ -254,8 +254,8 @@ export class Guard {
 
   #mayUseEventConsumer(topic: string, consumer: string): boolean {
     const { events, limits } = this.#host.rules;
-    // A caller needs no permission for its own event consumer, with two exceptions: the service has no events, or it
-    // has `whenEventsFull: 'reject'`, where a lagging consumer could make other callers' commands fail.
+    // A caller needs no permission for its own consumer of events. There are two exceptions: a service without events,
+    // and one with `whenEventsFull: 'reject'`, where a lagging consumer could make other callers' commands fail.
     const isHarmless = limits.whenEventsFull === 'drop' && events.size > 0 && this.#owns(topic, consumer);
     return (
       (!this.#isReplica() && this.#allows('consumers', consumer, this.isMember || isHarmless)) || this.#hasRole('admin')
@@ -287,7 +287,7 @@ export class Guard {
     return isOwner || (list ? namesFor(this.caller).some((name) => list.includes(name)) : isServiceGranted);
   }
 
-  /** Whether the caller owns the consumer. An unused consumer name counts as the caller's own. */
+  /** Whether the caller owns the consumer. Also true if no consumer has this name yet. */
   #owns(topicName: string, consumer: string): boolean {
     const topic = this.#topics.all.get(topicName);
     return topic === undefined || (consumerOwnerOf(topic, consumer) ?? this.caller) === this.caller;
@@ -348,7 +348,8 @@ function nameOf(topic: Topic): TopicName {
 }
 
 /**
- * The consumers that a call affects. A call on dead letters also affects their source consumer, which pays for them.
+ * Lists the consumers that a call affects. A call on dead letters also affects the consumer that produced them, whose
+ * quota they use.
  */
 function consumersAffectedBy({ rootName, deadLettersOf }: TopicName, consumer: string | null) {
   const topic = deadLettersOf === undefined ? rootName : deadLetterTopicOf(rootName, deadLettersOf);

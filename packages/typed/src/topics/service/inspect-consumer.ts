@@ -86,8 +86,8 @@ function nextOfExclusive(topic: Topic, consumer: ExclusiveConsumer): ListedMessa
 }
 
 /**
- * Lists the oldest messages of a shared consumer. It prefers the first undelayed message of each key, so that one key's
- * backlog does not hide the others.
+ * Lists the oldest unfinished messages of a shared consumer. The first non-delayed message of each key is listed first,
+ * so that one key's backlog does not hide the other keys.
  */
 function oldestOfShared(consumer: SharedConsumer, nowMs: number, aheadMs: number): ListedMessage[] {
   const { dead, deadOffset, messageIndex } = consumer;
@@ -145,7 +145,7 @@ function infoAt(reader: TopicReader, offset: number): Pick<WaitingMessage, 'time
   return { timeMs: batch?.timeMs ?? null, key: (batch && decodeRecord(batch.recordAt(offset), 0).key) ?? null };
 }
 
-/** The first rows that fit, but at least one. */
+/** Returns the leading rows that fit into `length` encoded bytes, but at least one row. */
 function rowsThatFit<Row>(rows: readonly Row[], length: number): Row[] {
   let capacity = length;
   return rows.filter((row, index) => {

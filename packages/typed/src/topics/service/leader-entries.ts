@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Applying a log entry never reads the files of a topic. Instead, the leader reads what is needed, and writes it to the
- * log in a leader entry. So each member, each replay and each restore has the same results, whatever its own disk can
- * read. See docs/internals/typed-services.md#topics.
+ * log in a leader entry. So every member, replay and restore gets the same results, even if its own files are
+ * unreadable. See docs/internals/typed-services.md#topics.
  */
 
 import { storedCodec } from '@aeron/core/internal';
@@ -43,9 +43,9 @@ interface LeaderReads extends Partial<WorkReads> {
 }
 
 /**
- * A leader entry. The third element holds what the leader read from its files. A follower offers a copy with null
- * there, which is logged only if that follower becomes leader. `isLeading` means that another part of the same entry
- * follows.
+ * A leader entry. The third element holds what the leader read from its files. A follower offers a copy with null in
+ * that element, which is logged only if that follower becomes leader. The last element is true if another part of the
+ * same entry follows.
  */
 type LeaderEntry = readonly [type: typeof LEADER_ENTRY, subject: object, findings: object | null, isLeading: boolean];
 
@@ -85,7 +85,7 @@ export function isLeaderEntry(message: unknown): message is LeaderEntry {
   return Array.isArray(message) && message[0] === LEADER_ENTRY;
 }
 
-/** Offers the leader entries that are due. Call it at the end of each log entry that made any due. */
+/** Offers the pending leader entries to the log. Call it at the end of each log entry that requested any. */
 export function offerLeaderEntries({ cluster, executor, state: { topics }, time }: TopicDependencies): void {
   for (const subject of topics.leaderEntries.due.splice(0)) {
     // All members must offer the same number of leader entries, so that number depends only on the replicated state.
@@ -163,7 +163,7 @@ function retentionOf(topics: Topics, subject: LeaderEntrySubject, verifiedTimeMs
 
 /**
  * Reads what a shared consumer needs from the topic's files, and spreads the results over several leader entries. The
- * last entry is filled first, so its part of the message index is empty only if nothing could be read.
+ * last entry is filled first, so it has no message index rows only if nothing could be read.
  */
 function readForWork(topics: Topics, consumer: SharedConsumer, leadingCount: number, capacity: number): LeaderReads[] {
   const { topic, messageIndex } = sourceOf(consumer);

@@ -24,16 +24,14 @@ import type { Batch } from '../store/segment-format.ts';
 import type { TopicReader } from '../store/topic-reader.ts';
 import type { RecordFilter } from './guard.ts';
 
-/**
- * The maximum message length at the minimum term length, assumed while a new leader is still connecting to a client.
- */
+/** The maximum message length at the smallest term length. Used until a new leader has connected to the client. */
 const MIN_MESSAGE_LIMIT = 8 * 1024;
 /** The maximum number of records, and of bytes, that one read skips because of its filter. */
 const MAX_SKIPPED_COUNT = 2000;
 const MAX_SKIPPED_LENGTH = 1024 ** 2;
 /** The maximum number of bytes that one lease or one step of a verification reads from the disk. */
 export const MAX_READ_LENGTH = 4 * 1024 ** 2;
-/** The maximum number of corrupt ranges in one response. This many fit even at the minimum message limit. */
+/** The maximum number of corrupt ranges in one response. This many fit even into `MIN_MESSAGE_LIMIT` bytes. */
 const MAX_CORRUPTION_COUNT = 8;
 
 /** The maximum bytes of records in one response. Half of the maximum message length is left for the other fields. */
@@ -47,9 +45,9 @@ export function emptyReadAt(cursor: TopicCursor): Outcome {
 }
 
 /**
- * Reads about `maxBytes` bytes of messages, but at least one message. The result has no batches at the end of the
- * topic, or if the filter rejected every record that it saw. The result ends before corrupt messages, so the next read
- * gets the error for them.
+ * Reads about `maxBytes` bytes of messages, but at least one message. The result is empty at the end of the topic, or
+ * if the filter rejected every record that it saw. The result stops before a corrupt message, so that the next read
+ * fails with the error for that message.
  */
 export function readFrom(
   reader: TopicReader,
@@ -98,7 +96,7 @@ export function readFrom(
   return { batches, start, next };
 }
 
-/** Returns the end offset of the records from `first` on that fit into `capacity` bytes, but at least one record. */
+/** Returns the end offset of the records that start at `first` and fit into `capacity` bytes. At least one counts. */
 function endWithin(batch: Batch, first: number, capacity: number): number {
   const limit = batch.startOf(first) + capacity;
   let end = batch.records.length <= limit ? batch.nextOffset : first + 1;
@@ -108,7 +106,7 @@ function endWithin(batch: Batch, first: number, capacity: number): number {
   return end;
 }
 
-/** Returns the newest message that passes the filter. @throws Rejection LIMIT_REACHED after too many skips. */
+/** Returns the newest message that passes the filter. @throws Rejection LIMIT_REACHED if it filters out too many. */
 function readLastMessage(reader: TopicReader, filter: RecordFilter | undefined): ReadResult {
   const { log, name } = reader.topic;
   const next = log.end;
@@ -170,8 +168,8 @@ export function verifyFrom(reader: TopicReader, firstOffset: number | null): Ver
     );
     nextOffset = span.nextOffset;
   }
-  // Corrupt ranges beyond the count limit are normally left to the next verification step. But a corrupt index covers
-  // no offsets, so the next step would miss it. So report it now.
+  // Corrupt ranges beyond `MAX_CORRUPTION_COUNT` are normally left to the next verification step. But a corrupt index
+  // covers no offsets, so the next step would miss it. In that case, report all ranges now.
   const count = corruption[MAX_CORRUPTION_COUNT]?.firstOffset === nextOffset ? corruption.length : MAX_CORRUPTION_COUNT;
   return {
     corruption: corruption.slice(0, count),

@@ -25,10 +25,10 @@ export function createServiceTopics(topics: Topics, { rules, entryContext }: Top
 }
 
 /**
- * Takes over the topics that the service declares, when a version is activated. A client that has merely used such a
- * name first must not get the service's messages. So the members become the topic's owner, and its ACLs are emptied.
- * The ACLs are not removed, because the permission `topics` can admit any caller to a topic without ACLs. The client's
- * retention settings are reset, because they could delete or hold up the service's messages.
+ * Takes over the topics that the service declares, when a version is activated. A client that happened to create such a
+ * topic first must not get the service's messages. So the members become the topic's owner, and its ACLs are emptied.
+ * They are not removed, because the `topics` permission can admit any caller to a topic without ACLs. The client's
+ * retention settings are reset, because they could delete the service's messages or block its publishing.
  */
 export function claimServiceTopics(topics: Topics, host: TopicHost): void {
   createServiceTopics(topics, host);
@@ -64,7 +64,7 @@ export function serviceRecordOf(rules: Rules, topic: string, value: unknown, opt
   return encodeMessage(schema === 'bytes' ? undefined : schema, value, options, false);
 }
 
-/** @throws Rejection LIMIT_REACHED, with `waitsForCapacity`. */
+/** Checks that the topics have room. @throws Rejection LIMIT_REACHED, with `waitsForCapacity` set. */
 export function requirePublishCapacity(topics: Topics, names: Iterable<string>, caller: string, rules: EffectiveRules) {
   try {
     for (const name of names) {

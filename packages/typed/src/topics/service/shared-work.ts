@@ -22,17 +22,20 @@ import type { Instance, Lease } from '../store/workers.ts';
 import type { CommandCall } from './command-handler.ts';
 import type { TopicDependencies } from './topic-host.ts';
 
-/** The work units for checking one message, for reading one span (a topic file's read unit), and per log entry. */
+/**
+ * In work units: the cost of checking one message, the cost of reading one span (a topic file's read unit), and the
+ * budget of one log entry.
+ */
 const MESSAGE_WORK = 16;
 const SPAN_WORK = 4096;
 const WORK_LIMIT = 128 * SPAN_WORK;
 /**
- * The factor by which redriven dead letters that fail again may exceed a full quota. Their old copies are freed only
- * when all redriven dead letters are done. Without this allowance, one that does not fit would keep the old copies from
- * ever being freed.
+ * A redriven dead letter that fails again may be stored up to this multiple of the quota. The old copies are freed only
+ * when all redriven dead letters are done. So without this allowance, one dead letter that does not fit would keep the
+ * old copies from ever being freed.
  */
 const REDRIVE_ALLOWANCE = 1.2;
-/** The leader's read-ahead in bytes, small enough that its cache still has the messages when workers take them. */
+/** How many bytes the leader reads ahead. They must still be in the leader's cache when workers take the messages. */
 export const AHEAD_LENGTH = 4 * 1024 ** 2;
 
 /** Where the next messages of a consumer come from. Redriven dead letters come first. */
@@ -42,13 +45,13 @@ export interface DeliverySource {
   readonly endOffset: number;
 }
 
-/** The data that the leader read for a shared consumer. */
+/** The data that the leader read from the topic files for a shared consumer. */
 export interface WorkReads {
   readonly messageIndex: { readonly topicId: number; readonly offset: number; readonly rows: Uint8Array } | null;
   readonly deadLetters: readonly DeadLetterPart[];
 }
 
-/** A part of the record of a pending dead letter (a message that is about to become a dead letter). */
+/** One chunk of a message that is about to become a dead letter, as the leader read it. */
 export interface DeadLetterPart {
   readonly topicId: number;
   readonly offset: number;
@@ -63,7 +66,7 @@ export function sourceOf({ dead, deadOffset, messageIndex, deadLetterIndex }: Sh
     : { topic: dead.root, messageIndex, endOffset: dead.root.log.nextOffset };
 }
 
-/** The topic that stores a message: the dead letters if the message was redriven, or else the consumer's own topic. */
+/** The topic that stores a message: the dead-letter topic if it was redriven, or else the consumed topic. */
 export function storingTopicOf({ dead }: SharedConsumer, { isRedriven }: Pick<MessageLocation, 'isRedriven'>): Topic {
   return isRedriven ? dead : dead.root;
 }
@@ -74,7 +77,7 @@ export function isStored({ log }: Topic, offset: number): boolean {
   return offset >= firstOffset && (losses.length === 0 || log.lossAt(offset) === undefined);
 }
 
-/** The number of messages that the next leader entries should describe. */
+/** The number of messages that the leader should read next and add to the consumer's message index. */
 export function wantedCountOf({ ownerUsage }: Topics, consumer: SharedConsumer): number {
   const { topic, messageIndex, endOffset } = sourceOf(consumer);
   if (messageIndex.nextOffset >= endOffset || messageIndex.recordsLength >= AHEAD_LENGTH / 2) {
@@ -95,20 +98,20 @@ export function subjectOf({ owner, dead, name }: SharedConsumer): LeaderEntrySub
 }
 
 /**
- * Dispatches messages for all consumers in `dueWork`. Call it at the end of each entry, so that the entry that
+ * Dispatches messages for all consumers in `dueWork`. Call it at the end of each log entry, so that the entry that
  * publishes a message also assigns it to a worker.
  */
 export function serveWorkers({ executor: { entryContext, rules }, state }: TopicDependencies): void {
   const { dueWork } = state.topics;
   const fraction = 1 / dueWork.size;
-  // The set can grow during this loop, because progress can trigger retention, which makes consumers due again.
+  // The set can grow during this loop: a consumer's progress can trigger retention, which re-adds consumers.
   for (const consumer of dueWork) {
     dueWork.delete(consumer);
     new SharedWork({ state, entryContext, rules }, consumer, fraction).serve();
   }
 }
 
-/** Applies one log entry's work to one shared consumer. */
+/** Updates one shared consumer while one log entry is applied, within that entry's work budget. */
 export class SharedWork implements MessageSource {
   readonly nowMs: number;
   unseenCount = 0;
@@ -121,10 +124,10 @@ export class SharedWork implements MessageSource {
   readonly #workEnd: number;
   readonly #deadLetterDiskBytes: number;
   #source: DeliverySource;
-  /** The topic's average message size, as a fraction of a span. */
+  /** The topic's average message size divided by `SPAN_LENGTH`. */
   readonly #spanRatio: number;
 
-  /** @param workFraction the fraction of one entry's work that this consumer gets. */
+  /** @param workFraction the fraction of one log entry's work budget that this consumer gets. */
   constructor(
     { state, entryContext, rules }: Pick<CommandCall<'aeron.take'>, 'state' | 'entryContext' | 'rules'>,
     consumer: SharedConsumer,
@@ -149,7 +152,9 @@ export class SharedWork implements MessageSource {
     return { policy: consumer.policy, nowMs: this.nowMs, isMemoryLow: this.#topics.ownerUsage.isMemoryLow(consumer) };
   }
 
-  /** Applies a worker's report, even if that worker was already declared lost. */
+  /**
+   * Applies the message results that a worker reports in `aeron.take`, even if the worker was already declared lost.
+   */
   take(input: CallInput<'aeron.take'>, caller: string, sessionId: number): TakeResult {
     const { deliveries } = this.#consumer;
     const { workers, scalars } = deliveries;
@@ -170,8 +175,8 @@ export class SharedWork implements MessageSource {
   }
 
   /**
-   * Updates the consumer after a command has moved it. Missing messages are skipped immediately, because the command's
-   * result contains the final offset.
+   * Updates the consumer after a command has changed its offset. Missing messages are skipped immediately, because the
+   * command's result contains the final offset.
    */
   onMove(): void {
     this.#skipMissing();
@@ -179,8 +184,8 @@ export class SharedWork implements MessageSource {
   }
 
   /**
-   * Applies the leader's reads for this consumer, and ignores those that are outdated.
-   * @returns false if the next message is corrupt, so that the read is retried only at the next take.
+   * Applies the data that the leader read for this consumer, and ignores outdated data.
+   * @returns false if the next message is corrupt, so that the read is retried only at the next `aeron.take`.
    */
   onLeaderEntry({ messageIndex: indexPart, deadLetters }: WorkReads): boolean {
     const consumer = this.#consumer;
@@ -244,7 +249,7 @@ export class SharedWork implements MessageSource {
       dispatch(deliveries, this);
       this.#skipMissing();
     }
-    // Set the timer only if a worker has capacity. Otherwise the next take checks the delays again.
+    // Set the timer only if a worker has capacity. Otherwise the next `aeron.take` checks the due times again.
     for (const { dueMs } of workers.available.size > 0 ? [deliveries.table.ready, deliveries.table.retries] : []) {
       this.#wakeAt(dueMs > this.nowMs ? dueMs : Number.POSITIVE_INFINITY);
     }
@@ -323,14 +328,13 @@ export class SharedWork implements MessageSource {
 
   onLease({ number, instance, ids, untilMs }: Lease, spanCount: number): void {
     const { scalars } = this.#topics;
-    // Add the lease to the result hash, because only the leader builds the response, so the members can't compare
-    // responses.
+    // Add the lease to the result hash. Only the leader builds the response, so the members can't compare that.
     scalars.resultHash = ids.reduce(mixHashWord, mixHashWord(mixHashWord(scalars.resultHash, number), instance.id));
     this.#work.total += SPAN_WORK * spanCount;
     this.#wakeAt(untilMs);
   }
 
-  /** Counts the next indexed messages that are not deleted and fit into the consumer's memory quota. */
+  /** Sets `unseenCount` to the number of indexed messages that are not deleted and fit into the memory quota. */
   #findUnseen(): void {
     const consumer = this.#consumer;
     this.#source = sourceOf(consumer);
@@ -353,7 +357,10 @@ export class SharedWork implements MessageSource {
     consumer.deadLetterIndex.moveTo(consumer.deadOffset);
   }
 
-  /** Called when all redriven dead letters are done. Deletes them only if the dead-letter quota is over half full. */
+  /**
+   * Called when all redriven dead letters are done. Deletes their old copies only if the dead-letter quota is over half
+   * full.
+   */
   #onDeadLettersDone(): void {
     const dead = this.#deadLetters;
     const { used, limit } = this.#topics.ownerUsage.deadLetterBytes.usageOf(dead.owner, this.#deadLetterDiskBytes);
@@ -362,7 +369,7 @@ export class SharedWork implements MessageSource {
     this.#topics.deleteBefore(dead, endOffset, this.nowMs);
   }
 
-  /** Returns the oldest pending dead letter that can be stored now. Earlier ones are dropped or rescheduled. */
+  /** Returns the oldest pending dead letter that can be stored now. Older ones that can't are dropped or deferred. */
   #nextDeadLetter(): PendingDeadLetter | undefined {
     const consumer = this.#consumer;
     const { deliveries } = consumer;

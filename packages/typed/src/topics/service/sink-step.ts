@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs a command from a sink, together with its step: an `aeron.commit` that moves the sink's consumer past one
- * message. Both take effect atomically, with the commit's permissions and fencing. See
+ * Runs a command from a sink, together with its step. The step is an `aeron.commit` that moves the sink's consumer past
+ * one message. Both take effect atomically, and the commit's permission and fencing checks apply to both. See
  * docs/internals/typed-services.md#consumers.
  */
 
@@ -20,7 +20,10 @@ import type { TopicDependencies } from './topic-host.ts';
 
 const COMMIT = 'aeron.commit';
 
-/** Runs the command if its message is next. The consumer advances on success, or on a rejection by the service. */
+/**
+ * Runs the command if its message is the consumer's next one. The consumer advances if the command succeeds or the
+ * service rejects it.
+ */
 export function applyStep(
   dependencies: TopicDependencies,
   session: ClientSession,
@@ -48,7 +51,7 @@ export function applyStep(
   return execution;
 }
 
-/** Validates a command's step, but not its order, because earlier steps may not be in the log yet. */
+/** Validates the commit that comes with a sink's command, except its order: earlier commits may not be logged yet. */
 export function rejectionOfStep(
   dependencies: TopicDependencies,
   session: ClientSession,

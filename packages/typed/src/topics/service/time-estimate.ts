@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Estimates cluster time for queries, because log time does not advance while the log has no entries. */
+/** Estimates cluster time for queries, because cluster time advances only with new log entries. */
 import type { Cluster } from '@aeron/cluster';
 import { nowMsOf } from '@aeron/cluster/internal';
 import { elapsedNs, LARGE_STEP_MS, NS_PER_MS } from '@aeron/core/internal';
@@ -16,8 +16,8 @@ export class TimeEstimate {
   }
 
   /**
-   * The last entry's time plus the time elapsed since. It is capped by the wall clock, because a reader would skip
-   * messages if the estimate were too late.
+   * The last log entry's time plus the time elapsed since. It is capped by the wall clock, because a reader would skip
+   * messages if the estimate were in the future.
    */
   get nowMs(): number {
     const { clock } = this.#cluster.aeron.platform;

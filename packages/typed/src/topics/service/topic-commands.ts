@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The commands that create, change, delete and fill a topic. See docs/internals/typed-services.md#topics. */
+/** The commands that create, configure, delete and publish to a topic. See docs/internals/typed-services.md#topics. */
 
 import { assert } from '@aeron/core/internal';
 import {
@@ -72,7 +72,7 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
       } else {
         topics.delete(topic, nowMs);
       }
-      // Report a restore point just before this entry, which ends at `logPosition`.
+      // Report the last time and position at which the data existed, for a restore. This entry ends at `logPosition`.
       return { existedAtMs: nowMs - 1, logPosition: logPosition - 1 };
     };
   },
@@ -80,7 +80,7 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
   'aeron.publish'(call, { topic: name, records: bytes }) {
     const { guard, topics, rules, entryContext } = call;
     const topic = topics.get(name);
-    assert(topic.kind === 'messages', 'the guard admitted a publish of events or dead letters');
+    assert(topic.kind === 'messages', 'the permission check allowed a publish to an events or dead-letter topic');
     const supplied = bufferOf(bytes);
     const count = countRecords(supplied);
     if (count === undefined || count === 0 || count > MAX_PUBLISH_COUNT) {
@@ -164,13 +164,14 @@ export function configureEvents({ executor: { entryContext, rules }, state: { to
 }
 
 /**
- * Removes records with known message ids, and stores the new ids. @throws Rejection LIMIT_REACHED, before any change.
+ * Removes the records whose message id was seen before, and stores the new ids. @throws Rejection LIMIT_REACHED, before
+ * it changes anything.
  */
 function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, supplied: Buffer) {
   const { guard, state, rules, entryContext } = call;
   const scope = { owner: guard.caller, topicId: topic.log.scalars.topicId };
-  // Keys expire `keyTtlMs` after their timestamp. Shift the timestamp, so that message ids expire after
-  // `duplicateWindowMs` instead.
+  // Message ids are stored as idempotency keys, which expire `keyTtlMs` after their timestamp. Shift the timestamp, so
+  // that they expire after `duplicateWindowMs` instead.
   const timeMs = entryContext.nowMs - rules.limits.keyTtlMs + topic.settings.duplicateWindowMs;
   const duplicates: { index: number; offset: number }[] = [];
   const parts: Buffer[] = [];

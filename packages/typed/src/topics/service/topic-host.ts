@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the engine of topics needs from the typed service in which it runs. */
+/** The interfaces that the topic implementation needs from the typed service in which it runs. */
 
 import type { Cluster } from '@aeron/cluster';
 import type { EntryTime } from '@aeron/cluster/internal';
@@ -18,7 +18,10 @@ export interface PermissionCheck {
   readonly fallback: boolean;
 }
 
-/** One version of the service. `isInLog` is false for leader-only calls, which must not change the replicated state. */
+/**
+ * Runs calls for one version of the service. In its methods, `isInLog` is false for leader-only calls, which must not
+ * change the replicated state.
+ */
 export interface TopicHost {
   readonly rules: EffectiveRules;
   readonly entryContext: EntryTime;
@@ -26,7 +29,7 @@ export interface TopicHost {
   runBuiltIn(isInLog: boolean, run: () => Execution): Execution;
   /** Evaluates a permission function of the service on a frozen copy of the value. Call it only within `runBuiltIn`. */
   allows(caller: string, check: PermissionCheck, isInLog: boolean): boolean;
-  /** Whether a permission function denies the caller this command or query for any input. It runs on one member. */
+  /** Whether the caller is denied this command or query regardless of its input. Only one member evaluates this. */
   forbidsAnyInput(caller: string, name: string): boolean;
 }
 
@@ -42,7 +45,7 @@ export interface TopicDependencies {
   readonly cluster: Cluster;
   readonly replies: Replies;
   readonly state: TopicState;
-  /** Differs between members, so use it only for queries and for the leader's reads. */
+  /** An estimate of cluster time. It differs between members, so use it only for queries and the leader's reads. */
   readonly time: TimeEstimate;
   /** The executor of the service's current version. */
   readonly executor: TopicHost;

@@ -22,7 +22,7 @@ type Changes = Partial<TopicSettings>;
 
 const MAX_ACCESS_LENGTH = 4096;
 /**
- * The settings for which a higher value keeps more data. The highest declared value wins, regardless of start order.
+ * The settings for which a higher value keeps more data. If applications declare different values, the highest wins.
  */
 const RETENTION_NAMES = ['maxAgeMs', 'maxBytes', 'keepUnread', 'duplicateWindowMs'];
 
@@ -50,7 +50,10 @@ export function withOrigin(
   return { ...setBy, ...Object.fromEntries(settingEntriesOf(changes).map(([name]) => [name, origin])) };
 }
 
-/** Filters an application's declared settings. A limit that would delete messages immediately is ignored. */
+/**
+ * Returns the settings declared by an application that should take effect. It omits a limit that would delete messages
+ * immediately.
+ */
 export function declaredChangesOf({ settings, setBy, log }: Topic, declared: Changes, nowMs: number): Changes {
   const { access, ...others } = declared;
   const amountOf = (value: unknown): number => (value === null ? Number.POSITIVE_INFINITY : Number(value));
@@ -72,7 +75,8 @@ export function declaredChangesOf({ settings, setBy, log }: Topic, declared: Cha
 }
 
 /**
- * Checks valid records against the topic's encoding. @returns the resulting encoding. @throws Rejection INVALID_INPUT.
+ * Checks that well-formed records match the topic's encoding. @returns the encoding that the topic has after the
+ * publish. @throws Rejection INVALID_INPUT.
  */
 export function requireEncoding({ name, settings }: Topic, records: Uint8Array): TopicEncoding {
   const encoding = settings.encoding ?? (isPackedAt(records, 0) ? 'values' : 'bytes');
@@ -94,7 +98,7 @@ export function setEncoding(topic: Topic, encoding: TopicEncoding): void {
   }
 }
 
-/** The encoding that the service declares for a topic; undefined unless its handlers publish there. */
+/** The encoding that the service declares for a topic; undefined unless its handlers publish to that topic. */
 export function declaredEncodingOf({ publishes }: Rules, topic: string): TopicEncoding | undefined {
   const schema = publishes.get(topic);
   return schema && (schema === 'bytes' ? 'bytes' : 'values');

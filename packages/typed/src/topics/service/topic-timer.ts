@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The periodic work of topics: retention by age, and the leases and waits of shared consumers. */
+/** The timed work of topics: retention by age, and the lease expiries, delays and retries of shared consumers. */
 
 import { deadlineOf } from '@aeron/cluster/internal';
 import { pickRoundRobin } from '../../machine/caller-quotas.ts';
@@ -8,7 +8,7 @@ import type { Topics } from '../store/topics.ts';
 import { SharedWork } from './shared-work.ts';
 import type { TopicDependencies } from './topic-host.ts';
 
-/** The id of the one timer for all topics. The timers of handlers have ids from 1 on. */
+/** The id of the single timer that all topics share. The ids of the handlers' timers start at 1. */
 export const TOPICS_TIMER_ID = 0;
 /** Deadlines that are closer together than this are handled in one log entry. */
 const TIMER_INTERVAL_MS = 10;

@@ -7,9 +7,9 @@ import { type Consumer, deadLetterCountOf, lagOf, type Topic } from '../store/to
 import type { Topics } from '../store/topics.ts';
 import type { TopicState } from './topic-host.ts';
 
-/** The maximum number of topics, and of consumers, with metrics. Each sample takes a media driver counter. */
+/** At most this many topics, and this many consumers, get metrics. Each metric value uses a media driver counter. */
 const MAX_REPORTED_COUNT = RESOURCES.consumerMetrics.limit;
-/** The minimum lag at which a consumer counts against the metrics limit. Others are keeping up anyway. */
+/** A consumer counts against the metrics limit only from this lag on, in messages. Below it, it is keeping up. */
 const NOTABLE_LAG_COUNT = 1000;
 
 /** For each resource, the usage of the owner or the topic with the least free capacity. */

@@ -17,9 +17,9 @@ import { SharedWork } from './shared-work.ts';
 const MAX_RETRY_COUNT = 10_000;
 const RETRY_WORK = 16;
 const ROWS_PER_WORK = 4;
-/** How many evicted instances a consumer remembers. A few suffice, since each finds out with its next call. */
+/** How many evicted instances a consumer remembers. A few suffice, as each learns of its eviction in its next call. */
 const MAX_EVICTED_COUNT = 16;
-/** How many ranges of skipped offsets a consumer remembers. A range matters until a checkpoint is stored after it. */
+/** How many ranges of skipped offsets a consumer remembers. A range is needed until a checkpoint has passed it. */
 const MAX_SKIPPED_COUNT = 16;
 
 type Call = Pick<CommandCall<'aeron.skip'>, 'state'>;
@@ -70,8 +70,8 @@ export const UNBLOCK_COMMANDS: CommandHandlers<`aeron.${'retryNow' | 'skip' | 'e
       return () => {
         const { initialOffset, skipped } = consumer;
         reset();
-        // Keep the initial offset and record the skip, because an application's own checkpoint may be before the
-        // skipped message.
+        // Keep the initial offset and record the skip, because a checkpoint that the application stores itself may be
+        // before the skipped message.
         if (consumer.hasOwnCheckpoint) {
           Object.assign(consumer, { initialOffset, skipped: withOffset(skipped, offset) });
         }

@@ -37,14 +37,14 @@ import { mayHaveResponse, type WorkerWait, workerResponseOf } from './worker-res
 
 const MAX_REQUESTS_PER_READER = 8;
 /**
- * The maximum bytes sent to one caller's waiting reads per log entry. Its other reads get an empty response, so they
- * are resent and pass through admission control.
+ * The maximum bytes sent to one caller's waiting reads per log entry. Above the limit, a read gets an empty response,
+ * so the client resends it through admission control.
  */
 const SERVED_LENGTH = 4 * 1024 ** 2;
 const SERVED_READ_LENGTH = 16 * 1024;
-/** The cost, in byte equivalents, of decoding one event for a filter, whether or not the event is sent. */
+/** Decoding one event for a filter is charged as this many sent bytes, whether or not the event is sent. */
 const FILTERED_EVENT_LENGTH = 1024;
-/** Above this many bytes, a gateway gets a reference instead of a second copy of the same messages. */
+/** If a gateway was already sent the same messages and they exceed this many bytes, it gets a reference instead. */
 const MAX_COPIED_LENGTH = 4096;
 const MAX_REFERENCE_COUNT = 32;
 const NO_RECORDS = new Uint8Array();
@@ -95,16 +95,16 @@ interface Reader {
 
 /** The readers of a topic that wait for the same condition, oldest first. */
 interface Group {
-  /** The wait of the group's first reader. */
+  /** What the group's first reader waits for. */
   readonly wait: Reader['wait'];
-  /** The state when the group was last checked. */
+  /** The state of the topic and the consumer when the group was last checked. */
   lastInfo: WaitInfo;
   readonly readers: Set<Reader>;
   /** The consumer that the group waits on. */
   consumer: Consumer | undefined;
 }
 
-/** The values whose change can end the wait of a read. */
+/** A waiting read is checked again when one of these values changes. */
 interface WaitInfo {
   readonly nextOffset: number;
   readonly settings: TopicSettings;
@@ -120,7 +120,7 @@ interface Audience
     Pick<Topic, 'owner'> {
   readonly id: number;
   readonly hasSameVisibility: boolean;
-  /** The references for recent large responses to gateways: the first batch of each, without its records. */
+  /** References to the recent large responses to gateways. Each is the response's first batch, without its records. */
   references?: readonly RecordBatch[];
 }
 
@@ -153,7 +153,7 @@ export class WaitingReaders {
     this.#dependencies = dependencies;
   }
 
-  /** Adds a long-poll request. `begin` creates the wait for a new reader. @throws Rejection LIMIT_REACHED. */
+  /** Adds a long-poll request. For a new reader, `begin` returns what it waits for. @throws Rejection LIMIT_REACHED. */
   add({ session, requestId, readerId: id, topic }: WaitRequest, begin: () => Reader['wait']): void {
     const readers = this.#bySession.get(session.id) ?? new Map<number, Reader>();
     let reader = readers.get(id);
@@ -177,8 +177,8 @@ export class WaitingReaders {
   }
 
   /**
-   * Returns the id of the topic's audience, which changes whenever a caller may have lost read permission. Permissions
-   * that the service's code decides are not covered.
+   * Returns the id of the topic's audience (the callers that may read it). The id changes whenever a caller may have
+   * lost read permission, unless the service's code decides that permission.
    */
   audienceOf(guard: Guard, topic: Topic): number {
     const hasSameVisibility = guard.hasSameVisibility(topic);
@@ -202,7 +202,7 @@ export class WaitingReaders {
     this.#end(this.#bySession.get(session.id)?.get(readerId), undefined);
   }
 
-  /** Serves the readers of the topics that changed. Call it at the end of each entry. */
+  /** Serves the readers of the topics that changed. Call it at the end of each log entry. */
   serveWaiting(): void {
     const { cluster, replies, state } = this.#dependencies;
     const { changed, ownerUsage } = state.topics;
@@ -225,16 +225,16 @@ export class WaitingReaders {
   }
 
   /**
-   * Ends the session's readers. Of the other readers, it serves only those that wait for the session's consumers. That
-   * keeps a close cheap, which matters because admission control can't throttle session closes. The freed memory is
-   * offered to workers after the next entry.
+   * Ends the session's readers. Readers in other sessions are served only if they wait for a consumer that this session
+   * used. That keeps a close cheap, which matters because admission control can't throttle session closes. The freed
+   * memory is offered to workers after the next log entry.
    */
   onSessionClose(sessionId: number, disconnected: readonly Disconnected[]): void {
     for (const reader of this.#bySession.get(sessionId)?.values() ?? []) {
       this.#end(reader, undefined);
     }
-    // A session close resets its workers' credits. A worker that already waits in a new session must be told to renew
-    // its credit.
+    // A session close resets its workers' credit (how many messages they may receive). A worker that already waits in a
+    // new session must be told to renew its credit.
     const { cluster, replies } = this.#dependencies;
     const groups = disconnected.flatMap(({ consumer, instance }) => [
       ...(this.#byConsumer.get(consumer)?.get(instance) ?? []),
@@ -267,7 +267,7 @@ export class WaitingReaders {
     return group;
   }
 
-  /** Moves a group to its consumer in `#byConsumer`. Undefined removes it. */
+  /** Files the group under `consumer` in `#byConsumer`, or removes the group if `consumer` is undefined. */
   #indexByConsumer(group: Group, consumer: Consumer | undefined): void {
     const { wait } = group;
     if (wait.call === 'aeron.read' || consumer === group.consumer) {
@@ -291,7 +291,7 @@ export class WaitingReaders {
     }
   }
 
-  /** Serves the readers of a changed topic. It checks once per group, so idle readers cost almost nothing. */
+  /** Serves the readers of a changed topic. It checks each group of readers once, so idle readers cost very little. */
   #serveTopic(topic: Topic, sent: CallerQuotas): void {
     const { topics } = this.#dependencies.state;
     const { nowMs } = this.#dependencies.executor.entryContext;
@@ -309,7 +309,7 @@ export class WaitingReaders {
       const hasPermissionChange =
         info.settings !== lastInfo.settings || info.permissionChangeCount !== lastInfo.permissionChangeCount;
       group.lastInfo = info;
-      this.#indexByConsumer(group, consumer); // one entry can drop a consumer, and create another with its name
+      this.#indexByConsumer(group, consumer); // one log entry can drop a consumer and create another with the same name
       if (isDeleted || hasResponse || hasPermissionChange) {
         this.#serveGroup(group, sent);
       }
@@ -385,8 +385,8 @@ export class WaitingReaders {
 
   /**
    * Reads for a waiting reader. With per-caller permissions, a gateway reads once per caller. Only the first of those
-   * reads gets large messages in full. The others get a reference: a batch without records, which permits access up to
-   * `next`. See docs/internals/typed-services.md#the-gateway.
+   * reads gets large messages in full. The others get a reference, which is a batch without records. It allows the
+   * gateway to serve its cached copy up to `next`. See docs/internals/typed-services.md#the-gateway.
    */
   #read(guard: Guard, reader: Reader, wait: ReadWait): Outcome {
     const { topic, session } = reader;
@@ -394,7 +394,8 @@ export class WaitingReaders {
     const start = wait.from;
     const reference = audience?.references?.find(({ offset }) => offset === start.offset);
     if (reference !== undefined && start.offset >= topic.log.firstOffset) {
-      reader.isWoken = true; // only the gateway knows where its copy ends, so the next request starts a new reader
+      // only the gateway knows where its cached messages end, so the next request starts a new reader
+      reader.isWoken = true;
       return { code: null, result: READ_RESULT.pack({ batches: [reference], start, next: topic.log.end }) };
     }
     if (audience !== undefined && session.isCongested) {

@@ -20,7 +20,7 @@ import type { RecordFilter } from './guard.ts';
 import { MAX_READ_LENGTH, originOf, responseLengthOf } from './read-messages.ts';
 import { isStored, sourceOf, subjectOf } from './shared-work.ts';
 
-/** The query of a worker. */
+/** The fields of a worker's long-poll query for messages. */
 export interface WorkerWait {
   readonly caller: string;
   readonly instance: number;
@@ -68,8 +68,8 @@ export function workerResponseOf(
   if (!isStored(topic, messageIndex.offset)) {
     return received;
   }
-  // The next message is not indexed yet. If it is readable, wake the worker, whose next take requests a leader entry.
-  // If it is corrupt, fail, but only once all earlier messages are done.
+  // The next message is not in the message index yet. If it is readable, wake the worker, whose next `aeron.take` makes
+  // the leader index it. If it is corrupt, fail, but only once all earlier messages are done.
   const reader = topics.readerOf(topic);
   return (
     (workers.inFlightCount > 0 ? reader.batchAt(messageIndex.offset) : reader.requireBatchAt(messageIndex.offset)) &&
@@ -77,9 +77,7 @@ export function workerResponseOf(
   );
 }
 
-/**
- * Whether the worker should send a take now: to renew its credit, get a status update, or trigger a pending dispatch.
- */
+/** Whether the worker should call `aeron.take` now, to renew its credit, get a status update or trigger a dispatch. */
 function needsTake(
   { ownerUsage }: Topics,
   consumer: SharedConsumer,
@@ -101,7 +99,7 @@ function needsTake(
 
 /**
  * Whether the worker has capacity but can't get its next message. That message is either deleted, or missing from the
- * message index while no leader entry is requested for it.
+ * message index although the leader has no pending request to index it.
  */
 function isStuck({ leaderEntries }: Topics, consumer: SharedConsumer, instance: Instance): boolean {
   const { workers, scalars } = consumer.deliveries;
@@ -202,7 +200,7 @@ function applyFilter(filter: RecordFilter, record: Buffer, isFirst: boolean): bo
     if (isFirst) {
       throw thrown;
     }
-    return undefined; // the worker releases this message, and the error is thrown when it is the first of a lease
+    return undefined; // the worker releases this message; the error is thrown once the message comes first in a lease
   }
 }
 

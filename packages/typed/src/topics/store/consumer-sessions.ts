@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds the consumers of a session, so that the cost of closing a session is proportional to what it held.
+ * Finds the consumers of a session, so that the cost of closing a session is proportional to the number of its
+ * consumers.
  *
  * This index is not in the snapshot. A member that has loaded a snapshot has the same entries in another order, so no
  * replicated state may depend on that order.
@@ -8,7 +9,7 @@
 import { Multimap } from '../../machine/multimap.ts';
 import type { Consumer, ExclusiveConsumer } from './topic.ts';
 
-/** An instance whose session closed. */
+/** A consumer instance whose session closed. */
 export interface Disconnected {
   readonly consumer: Consumer;
   /** The id of the worker; null for the active instance of an exclusive consumer. */

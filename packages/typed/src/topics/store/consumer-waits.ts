@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Distinguishes a consumer's planned waits, such as delays and retries, from messages that are overdue. It changes no
- * state. See docs/internals/typed-services.md#consumers.
+ * Determines which of a consumer's messages are overdue, and which only wait for a delay or a retry. This code changes
+ * no state. See docs/internals/typed-services.md#consumers.
  */
 import type { ConsumerInfo } from '@aeron/service-protocol/internal';
 import { DELAYED, HELD, IS_REDRIVEN, NONE, POSSIBLE_POISON, READY, RETRY, WAS_DELAYED } from './message-table.ts';
 import { type Consumer, consumerInfo, type SharedConsumer, type Topic } from './topic.ts';
 import type { Topics } from './topics.ts';
 
-/** Returns a complete `ConsumerInfo`, including the fields that need a clock and the files. */
+/** Returns a complete `ConsumerInfo`, including the fields that need the current time or a read of the topic files. */
 export function timedInfoOf(topics: Topics, topic: Topic, consumer: Consumer, nowMs: number): ConsumerInfo {
   const lagMs = topics.readerOf(topic).lagMsOf(consumer, nowMs);
   const info = { ...consumerInfo(topic, consumer), lagMs };

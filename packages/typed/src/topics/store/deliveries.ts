@@ -70,7 +70,7 @@ const TRUNCATED_ERROR_LENGTH = 200;
 export interface DeliveryContext {
   readonly policy: RetryPolicy;
   readonly nowMs: number;
-  /** Whether the owner's memory quota is exhausted. */
+  /** Whether the consumer's owner has used up its memory quota. */
   readonly isMemoryLow: boolean;
 }
 
@@ -101,7 +101,9 @@ export class Deliveries {
     /** This consumer's lowest lease number. Lower numbers belong to an earlier consumer with the same name. */
     readonly firstLease: number;
     nextId: number;
-    /** The offset after the newest message ever loaded. Earlier messages are loaded again only after a reset. */
+    /**
+     * The offset after the newest message ever loaded. Earlier messages are loaded again only after a consumer reset.
+     */
     seenOffset: number;
     /**
      * The progress of `sweep`: the messages before `sweptId`, and before `sweptOffset`, were checked against retention.
@@ -112,14 +114,19 @@ export class Deliveries {
     expiredCount: number;
     /** The expired messages not yet reported to any worker. */
     unreported: TakeResult['expired'];
-    /** True after a reset. Nothing is then dispatched until the workers finish their in-flight messages. */
+    /**
+     * True after a consumer reset, until the workers finish their in-flight messages. Nothing is dispatched meanwhile.
+     */
     isReset: boolean;
   };
   #errors: ErrorMessages;
   #pendingDeadLetterLength = 0;
   readonly #seed: number;
 
-  /** @param from the first lease number of a new consumer, or a snapshot's state, whose rows `table.load` adds next. */
+  /**
+   * @param from for a new consumer, its first lease number. Otherwise the state from a snapshot, whose rows the caller
+   *   then adds with `table.load`.
+   */
   constructor(seed: number, from: number | StoredDeliveries) {
     const stored = typeof from === 'number' ? undefined : from;
     this.#seed = seed;
@@ -180,18 +187,18 @@ export class Deliveries {
     return table.oldest < table.end ? offset[table.oldest] : Number.POSITIVE_INFINITY;
   }
 
-  /** The last error of a waiting message, if there was memory for it. */
+  /** The last error text of a waiting message. Undefined if it has none, or there was no memory to store it. */
   errorOf(row: number): string | undefined {
     return this.#errors.textOf(this.table.columns.error[row]);
   }
 
-  /** Why the message of a row will be redelivered or, if it is held, why it was redelivered. */
+  /** Why a row's message will be redelivered or, if it is in flight, why it was redelivered. */
   reasonOf(row: number): RedeliveryReason | undefined {
     const { mark, reason } = this.table.columns;
     return mark[row] < 0 ? 'lost' : REDELIVERY_REASONS[reason[row] - 1];
   }
 
-  /** The messages that a lease still holds. */
+  /** The ids of the messages that are still in flight under a lease. */
   idsOf({ ids, number }: Lease): number[] {
     return ids.filter((id) => this.#isHeld(this.table.find(id), number));
   }
@@ -242,7 +249,7 @@ export class Deliveries {
     this.#countRetry(row, lease.instance, 1);
   }
 
-  /** Removes a row from its lease, its queue or the pending dead letters, and leaves it in the state BEHIND. */
+  /** Removes a row from its lease, its queue or the pending dead letters, and sets its state to `BEHIND`. */
   dequeue(row: number): void {
     const { id, mark, state } = this.table.columns;
     if (state[row] === HELD) {
@@ -258,7 +265,9 @@ export class Deliveries {
     state[row] = BEHIND;
   }
 
-  /** Requeues a row after `dequeue`. It can be dispatched once it is the first of its key and `dueMark` is reached. */
+  /**
+   * Requeues a row after `dequeue`. It can be dispatched once it is first in its key's queue and `dueMark` has passed.
+   */
   put(row: number, dueMark: number, nowMs: number): void {
     const { mark, state, flags, failureCount } = this.table.columns;
     mark[row] = dueMark;
@@ -275,7 +284,7 @@ export class Deliveries {
     }
   }
 
-  /** Removes a message that is delayed or first in its key, and the key's following messages that are already done. */
+  /** Removes a message that is delayed or first in its key's queue, and the done messages that directly follow it. */
   end(first: number, nowMs: number): void {
     const { table } = this;
     const { next, mark, state, flags, error } = table.columns;
@@ -351,7 +360,7 @@ export class Deliveries {
     for (const { lease, ids } of released) {
       this.releaseUnread(lease, ids, nowMs);
     }
-    // Compact the leases' id lists, which could otherwise take far more memory than their messages.
+    // Compact the leases' id lists, which could otherwise use far more memory than the messages still in flight.
     for (const { lease: number } of [...done, ...failed, ...released]) {
       this.compactLease(number);
     }
@@ -366,7 +375,7 @@ export class Deliveries {
     }
   }
 
-  /** Requeues messages that no handler has seen, and clears any poison suspicion caused by losing their worker. */
+  /** Requeues messages that no handler has seen. If their worker was lost, they are no longer possible poison. */
   releaseUnread(lease: number, ids: readonly number[], nowMs: number): void {
     const { mark, flags, deliveryCount } = this.table.columns;
     for (const id of ids) {
@@ -386,8 +395,8 @@ export class Deliveries {
       return instance.inFlightCount > 0 ? instance.untilMs : Number.POSITIVE_INFINITY;
     }
     let dueMs = Number.POSITIVE_INFINITY;
-    // At most `concurrency` messages were running, so only that many become possible poison messages. The others become
-    // suspects only if they are lost a second time.
+    // At most `concurrency` messages were running, so only that many become possible poison messages. The others are
+    // marked as such only if their worker is lost a second time.
     let runningCount = instance.credit.concurrency;
     for (const lease of [...instance.leases]) {
       for (const id of this.idsOf(lease)) {
@@ -406,13 +415,13 @@ export class Deliveries {
     return dueMs;
   }
 
-  /** Whether a message is not waiting for an earlier, unfinished message of its key. */
+  /** Whether a message is free to complete: it does not wait for an earlier, unfinished message with the same key. */
   isNext(row: number): boolean {
     const { state, flags } = this.table.columns;
     return state[row] === DELAYED || (flags[row] & (IS_NEXT | IS_DONE)) === IS_NEXT;
   }
 
-  /** Completes a message for an operator, like a late acknowledgement. Requires `isNext(row)`. */
+  /** Completes a message at an operator's request, as if it were acknowledged late. Requires `isNext(row)`. */
   skip(row: number, nowMs: number): void {
     const { id, state } = this.table.columns;
     if (state[row] === DELAYED) {
@@ -449,7 +458,7 @@ export class Deliveries {
     this.#scheduleRedelivery(row, 'dead-letter-deferred', nowMs + Math.max(waitMs, DEFERRED_WAIT_MS), nowMs);
   }
 
-  /** Removes a waiting message that retention deleted. The next take reports it as expired. */
+  /** Removes a waiting message that retention deleted. The next `aeron.take` reports it as expired. */
   drop(row: number, nowMs: number): void {
     this.countExpired(this.table.columns.offset[row], 1);
     this.end(row, nowMs);
@@ -463,8 +472,8 @@ export class Deliveries {
   }
 
   /**
-   * Drops the waiting messages before `firstOffset`, which retention deleted. In-flight ones are dropped instead of
-   * being redelivered. @returns false if it ran out of work budget.
+   * Drops the waiting messages before `firstOffset`, which retention deleted. In-flight messages are dropped later,
+   * when they would be redelivered. @returns false if it ran out of work budget.
    */
   sweep(firstOffset: number, nowMs: number, mayContinue: () => boolean): boolean {
     const { scalars, table } = this;
@@ -492,7 +501,9 @@ export class Deliveries {
     return true;
   }
 
-  /** Discards all messages on a reset, except in-flight ones and pending dead letters, which are never redelivered. */
+  /**
+   * Discards all messages on a consumer reset. In-flight ones and pending dead letters stay, but are not redelivered.
+   */
   reset(): void {
     const { columns } = this.table;
     const heldIds = [...this.workers.leases.values()].flatMap((lease) => this.idsOf(lease));
@@ -510,7 +521,9 @@ export class Deliveries {
     }
   }
 
-  /** Acknowledges each id. Separate from `settle`, so that V8 does not deoptimise `settle` for each report kind. */
+  /**
+   * Acknowledges each id. This loop is outside `settle`, so that V8 does not deoptimise `settle` for each report kind.
+   */
   #ackAll(lease: number, ids: readonly number[], nowMs: number): void {
     for (let at = 0; at < ids.length; at++) {
       this.done(lease, ids[at] as number, nowMs);
@@ -557,7 +570,7 @@ export class Deliveries {
     }
   }
 
-  /** Counts a failure of a dequeued, first-in-key message, and schedules a retry or a dead letter. */
+  /** Counts a failure of a dequeued message that is the first of its key, and schedules a retry or a dead letter. */
   #countFailure(
     row: number,
     failure: Pick<FailedMessage, 'reason' | 'error' | 'next'>,
@@ -617,7 +630,9 @@ export class Deliveries {
     return row !== NONE && state[row] === HELD && mark[row] === lease;
   }
 
-  /** Returns the message's row if its latest delivery was under this lease, held or lost. Otherwise NONE. */
+  /**
+   * Returns the message's row if its latest delivery was under this lease, even if the lease was lost. Otherwise NONE.
+   */
   #lastDeliveredBy(lease: number, id: number): number {
     const row = this.table.find(id);
     return this.#isHeld(row, lease) || (row !== NONE && lease > 0 && this.table.columns.mark[row] === -lease)

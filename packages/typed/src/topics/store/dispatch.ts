@@ -3,8 +3,9 @@
  * Decides which worker gets which messages. This is pure logic, without I/O. See
  * docs/internals/typed-services.md#workers.
  *
- * A worker that has sent a credit, which states how much it can take, gets one lease. Retries and possible poison
- * messages fill at most half of its concurrency. So healthy keys make progress, however many retries are due.
+ * A worker sends a credit, which states how many messages it can take, and then gets one lease. Retries and possible
+ * poison messages fill at most half of its concurrency. So keys without failures make progress, however many retries
+ * are due.
  */
 import { LEASED_LENGTH, MAX_TAKE_COUNT, MAX_VALUE_LENGTH, REDELIVERY_LENGTH } from '@aeron/service-protocol/internal';
 import type { Deliveries } from './deliveries.ts';
@@ -16,12 +17,12 @@ const MAX_PENDING_DEAD_LETTERS = 1000;
 /** The maximum number of spans (the read units of a topic's file) that the leader should read for one lease. */
 const MAX_SPAN_COUNT = 48;
 
-/** The topic's interface for dispatching. */
+/** What the dispatcher needs from the topic. */
 export interface MessageSource {
   readonly nowMs: number;
   /** How many new messages `loadMessage` can add now. They are in the message index, and fit into memory. */
   readonly unseenCount: number;
-  /** Adds the next message. @returns its row, whose mark is its due time; NONE if it is no longer stored. */
+  /** Loads the next message. @returns its row, with the due time in `mark`; NONE if the message is no longer stored. */
   loadMessage(): number;
   /** Returns whether the row's message is still stored in its topic, and removes the row if not. */
   isRetained(row: number): boolean;
@@ -51,7 +52,7 @@ export function dispatch(deliveries: Deliveries, source: MessageSource): void {
   }
 }
 
-/** Whether a loaded message is due, and this worker could get it. */
+/** Whether any loaded message is due and could be dispatched to this worker. */
 export function hasDue(deliveries: Deliveries, instance: Instance, nowMs: number): boolean {
   return deliveries.table.ready.dueMs <= nowMs || nextRetryOf(deliveries, instance, nowMs) !== NONE;
 }
@@ -141,7 +142,7 @@ class LeaseBuilder {
     let row = nextRetryOf(deliveries, instance, nowMs);
     for (; row !== NONE && this.#mayContinue(); row = nextRetryOf(deliveries, instance, nowMs)) {
       if (state[row] === RETRY && flags[row] & IS_POSSIBLE_POISON) {
-        deliveries.dequeue(row); // its wait is over, so it joins the possible poison messages
+        deliveries.dequeue(row); // its backoff has ended, so move it to the queue of possible poison messages
         deliveries.put(row, nowMs, nowMs);
       } else if (this.#source.isRetained(row)) {
         this.#addMessage(row, 1, this.#retryIds);
@@ -168,7 +169,7 @@ class LeaseBuilder {
     return rows;
   }
 
-  /** Adds further messages for the lease's keys, round-robin, which keeps the lease close to file order. */
+  /** Adds further messages with the keys already in the lease. Round-robin keeps the lease close to file order. */
   #addSameKeyMessages(rows: number[]): void {
     const { next, heapIndex: batchIndex, state, flags } = this.#deliveries.table.columns;
     const { keyBatchLength } = this.#lease.instance.credit;

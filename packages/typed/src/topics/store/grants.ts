@@ -9,7 +9,7 @@ export class Grants {
   count = 0;
   /** The grants by caller, and then by topic pattern. */
   readonly #byCaller = new Map<string, Map<string, Grant>>();
-  /** The distinct prefix lengths of all patterns. A lookup tries only these, however many grants there are. */
+  /** The distinct prefix lengths of all wildcard patterns. A lookup tries only these lengths, not every grant. */
   readonly #prefixLengths = new Set<number>();
 
   all(): Grant[] {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The topics and the shared consumers that wait for a leader entry. See docs/internals/typed-services.md#topics. */
+/**
+ * The topics and the shared consumers that wait for a leader entry: a log entry with data that the leader read from a
+ * topic's files. See docs/internals/typed-services.md#topics.
+ */
 
 /** The maximum number of leader entries in flight per owner. Each owner has its own queue, so none delays another. */
 const MAX_IN_FLIGHT_COUNT = 4;
@@ -10,7 +13,7 @@ const MAX_IN_FLIGHT_COUNT = 4;
 export interface LeaderEntrySubject {
   readonly owner: string;
   readonly topic: string;
-  /** Null if the leader entry is about retention. */
+  /** The consumer's name; null if the leader entry is for the topic's retention. */
   readonly consumer: string | null;
 }
 
@@ -34,7 +37,7 @@ export class LeaderEntryQueue {
   }
 
   /**
-   * Adds a subject without making its leader entry due. Loading a snapshot needs this, because the consensus module
+   * Queues a subject without offering its leader entry. Loading a snapshot needs this, because the consensus module
    * still has any leader entry that was already offered. @returns the subject's 1-based position in its owner's queue.
    */
   add(subject: LeaderEntrySubject): number {
@@ -43,7 +46,7 @@ export class LeaderEntryQueue {
     return queue.size;
   }
 
-  /** Handles the arrival of a leader entry: serves the owner's next subject, or the same one if `keepsPosition`. */
+  /** Handles an applied leader entry. Requests one for the owner's next subject, or for the same if `keepsPosition`. */
   onLeaderEntry(subject: LeaderEntrySubject, keepsPosition: boolean): void {
     if (keepsPosition) {
       this.due.push(subject);

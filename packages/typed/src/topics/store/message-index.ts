@@ -79,7 +79,7 @@ export class MessageIndex {
     return this.#view.getFloat64(this.#start + 12, true) < 0;
   }
 
-  /** A message's due time in cluster time; 0 if none or not indexed. `aheadMs` is cluster time minus wall time. */
+  /** A message's due time in cluster time; 0 if it has none or is not indexed. `aheadMs` is cluster minus wall time. */
   dueMsAt(offset: number, aheadMs: number): number {
     const index = offset - this.offset;
     const isIndexed = index >= 0 && index < this.count;
@@ -87,7 +87,7 @@ export class MessageIndex {
     return dueMs < 0 ? aheadMs - dueMs : dueMs;
   }
 
-  /** The first message that is due, or that is beyond the index. */
+  /** Returns the first indexed message that is due, or else the first message after the index. */
   firstDue(nowMs: number, aheadMs: number): { readonly offset: number; readonly dueMs: number } {
     let { offset } = this;
     while (this.dueMsAt(offset, aheadMs) > nowMs) {

@@ -11,7 +11,7 @@ import { mixHashWord } from '@aeron/core/internal';
 import { NO_KEY } from '@aeron/service-protocol/internal';
 
 export const NONE = -1;
-/** The bytes per row: its columns, one queue slot, and 1.5 slots in the hash table of keys. */
+/** The memory per row in bytes: its columns, one queue slot, and 1.5 slots in the hash table of keys. */
 export const ROW_LENGTH = 68;
 
 /** The states of a row. Snapshots store these numbers, so they must not change. */
@@ -31,22 +31,22 @@ export const IS_REDRIVEN = 1;
 export const IS_FIRST = 2;
 /** All earlier messages of the same key are done. */
 export const IS_NEXT = 4;
-/** The message is done, but another worker still holds it, or holds an earlier message of its key. */
+/** The message is acknowledged, but it or an earlier message with its key is still in flight at another worker. */
 export const IS_DONE = 8;
 export const IS_POSSIBLE_POISON = 16;
-/** The message is a possible poison message, and its worker has reported that it is running it now. */
+/** The message is a possible poison message, and its worker has reported that its handler is running now. */
 export const IS_ISOLATED = 32;
 /** The message had a delay, so its age does not show whether its consumer is behind. */
 export const WAS_DELAYED = 64;
-/** The message was published for a wall-clock time. */
+/** The message was published with a wall-clock due time. */
 export const HAS_WALL_TIME = 128;
 
-/** Below this many rows a table grows by doubling; a large table grows by an eighth. */
+/** A table doubles up to this many rows. It then grows by this many rows or by an eighth, whichever is more. */
 const DOUBLING_COUNT = 8192;
 const MIN_SPARE_COUNT = 16;
 const TWO_POW_32 = 2 ** 32;
 
-/** A typed array that is never read beyond its end. */
+/** A typed array. Reads are never out of bounds, so its element type excludes `undefined`. */
 interface Column {
   // biome-ignore lint/suspicious/noExplicitAny: with `number`, each read would be `number | undefined`
   [row: number]: any;
@@ -81,9 +81,9 @@ class Columns {
   readonly mark: Column;
   readonly deliveryCount: Column;
   readonly failureCount: Column;
-  /** The row of the next message of its key. */
+  /** The row of the next message with the same key. */
   readonly next: Column;
-  /** The row's index in its `RowQueue`. While a lease is built, it is reused for the position in the key's batch. */
+  /** The row's index in its `RowQueue`. While a lease is built: the row's position among the leased rows of its key. */
   readonly heapIndex: Column;
   readonly state: Column;
   readonly flags: Column;
@@ -108,7 +108,7 @@ class Columns {
   }
 }
 
-/** A binary heap of rows, by their marks and then their ids. */
+/** A binary heap of rows, ordered by `mark` and then by message id. */
 class RowQueue {
   size = 0;
   rows: Column = new Int32Array(0);
@@ -118,7 +118,7 @@ class RowQueue {
     this.#table = table;
   }
 
-  /** The lowest mark; Infinity if it is empty. */
+  /** The earliest due time in the queue; Infinity if the queue is empty. */
   get dueMs(): number {
     return this.size === 0 ? Number.POSITIVE_INFINITY : this.#table.columns.mark[this.rows[0]];
   }
@@ -173,23 +173,23 @@ function isBefore(mark: Column, first: number, second: number): boolean {
 
 export class MessageTable {
   columns: Columns;
-  /** The number of rows that have not ended. */
+  /** The number of rows whose state is not `ENDED`. */
   count = 0;
-  /** All rows from here on are unused. */
+  /** The number of the first unused row. */
   end = 0;
-  /** A cache for `Deliveries.lowestOffset`. Each row before this one has ended, or is a redriven dead letter. */
+  /** A cache for `Deliveries.lowestOffset`. Each row before this one is `ENDED`, or is a redriven dead letter. */
   oldest = 0;
   readonly ready = new RowQueue(this);
   readonly retries = new RowQueue(this);
   readonly possiblePoisons = new RowQueue(this);
-  /** A hash table of the last row of each key. A row that has ended keeps its slot until the next compaction. */
+  /** A hash table from each key to its last row. An `ENDED` row keeps its slot until the next compaction. */
   #slots: Column;
   /** Whether a snapshot shares the immutable columns, so that they must not be compacted in place. */
   #isShared = false;
   #lastFound = 0;
   readonly #seed: number;
 
-  /** @param seed must be secret, or a publisher could choose keys that share a slot. */
+  /** @param seed the hash seed. It must be secret, or a publisher could choose keys that collide in the hash table. */
   constructor(seed: number, count = 0) {
     this.#seed = seed;
     this.columns = new Columns(capacityFor(count));
@@ -274,7 +274,7 @@ export class MessageTable {
     return low;
   }
 
-  /** Adds to the due time of each message that still waits for a wall-clock time. */
+  /** Adds `growthMs` to the due time of each message that still waits for a wall-clock time. */
   moveWallTimes(growthMs: number): void {
     const { flags, mark, state } = this.columns;
     for (let row = 0; row < this.end; row++) {
@@ -407,10 +407,10 @@ function* storedRowsOf(columns: Columns): Generator<StoredRow> {
   }
 }
 
-/** Interns the last error strings of waiting messages, so that a row holds only a one-byte number. */
+/** Interns the last error texts of waiting messages, so that a row stores only a one-byte id instead of the text. */
 export class ErrorMessages {
   memoryLength = 0;
-  /** The strings by number, with their reference counts. The number 0 means no string. */
+  /** The texts by id, with their reference counts. The id 0 means no text. */
   readonly #entries: ({ readonly text: string; count: number } | null)[] = [null];
 
   constructor(entries: ReturnType<ErrorMessages['stored']> = []) {
@@ -428,7 +428,7 @@ export class ErrorMessages {
     return this.#entries[number]?.text;
   }
 
-  /** Increments a string's reference count. @returns its number, or 0 if there is no capacity for a new string. */
+  /** Increments a text's reference count. @returns its id, or 0 if there is no capacity for a new text. */
   add(text: string, mayGrow: boolean): number {
     const entries = this.#entries;
     const knownIndex = entries.findIndex((entry) => entry?.text === text);

@@ -11,11 +11,11 @@ import type { Consumer, Publisher, RootTopic, SharedConsumer, Topic } from './to
 /** The memory that each shared consumer may use even if its owner's quota is full. */
 const GUARANTEED_MEMORY_LENGTH = 8 * 1024;
 const IN_FLIGHT_MEMORY_BYTES = 80 * 1024 ** 2;
-/** The fraction of the limit that a large consumer must leave free for its owner's other consumers. */
+/** The fraction of the memory quota that a large consumer must leave free for its owner's other consumers. */
 const HEADROOM_FRACTION = 1 / 16;
-/** The factor by which leases may exceed the memory quota, so that messages already in memory can be dispatched. */
+/** Leases may use memory up to this multiple of the quota, so that messages already in memory can be dispatched. */
 const LEASE_ALLOWANCE = 1.25;
-/** The size limits for a message index. A large one covers several leases, which hides the leader entry's latency. */
+/** The row limits for a message index. A large index lasts for several leases, which hides the latency of refills. */
 const LONG_INDEX_ROW_COUNT = 16_384;
 const INDEX_ROW_COUNT = 1024;
 const GUARANTEED_INDEX_ROW_COUNT = 64;
@@ -28,7 +28,7 @@ const DELETED_DEAD_LETTERS_MS = 600_000;
 /** Deletions within this time share one entry of `deletedDeadLetters`. */
 const DELETION_STEP_MS = 60_000;
 
-/** Dead letters that were deleted, and still count for their owner. */
+/** Dead letters that were deleted, but still count against their owner's disk quota. */
 export interface DeletedDeadLetters {
   readonly owner: string;
   readonly length: number;
@@ -52,8 +52,8 @@ export class OwnerUsage {
   /** The recently deleted dead letters that still count against a quota, oldest first. */
   readonly deletedDeadLetters = new Map<string, DeletedDeadLetters>();
   /**
-   * Set when memory is freed while an owner's quota for in-flight messages is nearly full, so that starved consumers
-   * are served again.
+   * Set when memory is freed while an owner's quota for in-flight messages is nearly full. The consumers that were
+   * waiting for memory are then served again.
    */
   hasFreedMemory = false;
   /** The amounts that are currently charged to the quotas, for each topic and for each shared consumer. */
@@ -77,7 +77,10 @@ export class OwnerUsage {
   }
 
   removeTopic(topic: Topic): void {
-    assert(this.#topicLengths.get(topic) === topic.log.diskBytes, 'a topic change was not counted');
+    assert(
+      this.#topicLengths.get(topic) === topic.log.diskBytes,
+      'a change in the size of a topic was not charged to a quota',
+    );
     this.#topicLengths.delete(topic);
     this.#countTopic(topic, -1);
   }
@@ -179,8 +182,9 @@ export class OwnerUsage {
   }
 
   /**
-   * The maximum size of the consumer's message index. An owner's indexes may take about half of its memory quota. While
-   * disk space is low they stay small, because refilling them after each reset would use up the disk reserve.
+   * The maximum number of rows in the consumer's message index. An owner's indexes may take about half of its memory
+   * quota. While disk space is low they stay small, because refilling them after each consumer reset would use up the
+   * disk reserve.
    */
   indexLimitOf(consumer: SharedConsumer): number {
     const limit = this.inFlightLimit;
@@ -220,7 +224,7 @@ export class OwnerUsage {
     }
   }
 
-  /** Subtracts deleted bytes from the publishers' quotas, proportionally, since segments don't record publishers. */
+  /** Subtracts deleted bytes from the publishers' usage, proportionally, because segments don't record publishers. */
   #releaseQuota(topic: RootTopic, deletedLength: number): void {
     let remainingLength = deletedLength;
     let wholeLength = topic.log.diskBytes + deletedLength;
@@ -258,7 +262,7 @@ export class OwnerUsage {
     this.workers.add(owner, workerCount - before.workerCount);
   }
 
-  /** Stores the new length. @returns by how much it has grown. */
+  /** Stores the topic's new length. @returns the increase in bytes, which is negative after a deletion. */
   #growthOf(topic: Topic, length: number): number {
     const growth = length - (this.#topicLengths.get(topic) ?? 0);
     this.#topicLengths.set(topic, length);

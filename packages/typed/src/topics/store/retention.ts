@@ -6,7 +6,7 @@ import type { Trim } from './topic-log.ts';
 /** The fraction of the age limit by which deletion is delayed, so that one log entry deletes many messages. */
 const AGE_SLACK = 1 / 16;
 
-/** The offset from which messages are still needed. The topic's own limits delete nothing from there on. */
+/** The first offset that is still needed. The topic's own retention settings delete nothing from that offset on. */
 export function retainedOffsetOf(topic: Topic): number {
   const { consumers, settings } = topic;
   const keepsDeadLetters =
@@ -35,7 +35,7 @@ export function deleteBySize(topic: Topic): void {
   }
 }
 
-/** One rule of retention by age. It deletes the messages that are before both the time and the offset. */
+/** One rule of retention by age. It deletes messages that are older than `timeMs` and before `retainedOffset`. */
 export interface AgeLimit {
   readonly timeMs: number;
   readonly retainedOffset: number;
@@ -53,7 +53,7 @@ export function reachedAgeLimitsOf(topic: Topic, nowMs: number): AgeLimit[] {
   ].filter(({ timeMs }) => !log.isEmpty && log.scalars.firstTimeMs < timeMs);
 }
 
-/** Deletes the whole segments that are too old. Finding the expired part of the next one requires reading its file. */
+/** Deletes the segments whose messages have all expired. Trimming a partly expired segment needs a file read. */
 export function deleteByAge(topic: Topic, nowMs: number): void {
   const { log } = topic;
   for (const { timeMs, retainedOffset } of reachedAgeLimitsOf(topic, nowMs)) {
@@ -68,7 +68,10 @@ export function checkAge(topic: Topic, nowMs: number): boolean {
   return limits.some(({ retainedOffset }) => retainedOffset > topic.log.firstOffset);
 }
 
-/** Whether the leader's trim of the oldest segment is still valid, after possible resets or changes of settings. */
+/**
+ * Whether the trim that the leader proposed for the oldest segment is still valid. Consumers may have been reset, or
+ * settings changed, in the meantime.
+ */
 export function mayTrim(topic: Topic, { firstOffset, deletedTimeMs }: Trim, nowMs: number): boolean {
   const isAllowed = ({ timeMs, retainedOffset }: AgeLimit): boolean =>
     deletedTimeMs < timeMs && firstOffset <= retainedOffset;

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The defaults for the retry options of a shared consumer. None of them overrides a given option. See
- * docs/internals/typed-services.md#workers.
+ * The defaults for the retry options of a shared consumer. An option that the application sets always takes precedence.
+ * See docs/internals/typed-services.md#workers.
  */
 import type { RetryPolicy } from '@aeron/service-protocol/internal';
 
-/** The backoff for a message whose outputs were rejected. That is no failure, so the retry options don't apply. */
+/**
+ * The backoff for a message whose outputs were rejected. The handler did not fail, so the retry options don't apply.
+ */
 export const REJECTION_POLICY = { backoffMs: 1000, maxBackoffMs: 30_000 };
 /** If a message can't be stored as a dead letter now, it is redelivered after at least this long. */
 export const DEFERRED_WAIT_MS = 10_000;
@@ -13,7 +15,7 @@ export const DEFERRED_WAIT_MS = 10_000;
 const DEFAULT_DELIVERIES = 5;
 const DEFAULT_BACKOFF_MS = 1000;
 const DEFAULT_MAX_BACKOFF_MS = 300_000;
-/** The minimum ratio of the default maximum backoff to the initial backoff. */
+/** The default maximum backoff is at least this multiple of the initial backoff. */
 const DEFAULT_GROWTH = 16;
 const JITTER_FACTOR = 1.25;
 

@@ -21,7 +21,7 @@ const INDEX_ENTRY_LENGTH = 24;
 const header = new Uint8Array(BATCH_HEADER_LENGTH);
 const headerView = new DataView(header.buffer);
 
-/** Where a batch begins, or where the last one of a segment ends. */
+/** The point in a segment where a batch begins, or where the segment's last batch ends. */
 export interface Boundary {
   readonly offset: number;
   /** The maximum timestamp of the messages before this boundary. */

@@ -12,7 +12,7 @@ import { BATCH_HEADER_LENGTH, batchHeaderOf, countWhile, indexWith, itemAt } fro
 
 const FILE_PAGE_LENGTH = 4096;
 const MAX_SEGMENT_LENGTH = 32 * 1024 ** 2;
-/** The target number of segments per size or age limit, because retention frees only whole segments. */
+/** Retention deletes only complete segments, so `maxBytes` or `maxAgeMs` should span about this many segments. */
 const SEGMENTS_PER_LIMIT = 8;
 const NO_INDEX: Uint8Array = new Uint8Array(0);
 
@@ -28,7 +28,7 @@ interface Segment {
   /** The fingerprint of the cursor just before the segment's first message. */
   readonly fingerprint: number;
   lastTimeMs: number;
-  /** The bytes of the segment's batches, without its index. */
+  /** The total size of the segment's batches in bytes, excluding the segment's index. */
   length: number;
   /** The length of the segment's index; 0 for the active segment. */
   indexLength: number;
@@ -44,13 +44,13 @@ export interface LogScalars {
   deletedTimeMs: number;
   nextOffset: number;
   nextFingerprint: number;
-  /** The index of the active segment. The array is replaced, never changed in place. */
+  /** The offset index of the active segment. The array is replaced, never changed in place. */
   index: Uint8Array;
   /** The ranges that an operator accepted as lost, in file order. The array is replaced, never changed in place. */
   losses: readonly Loss[];
 }
 
-/** A new start of a topic, within its oldest segment. */
+/** The new first message of a topic, after retention has deleted part of the oldest segment. */
 export type Trim = Readonly<Pick<LogScalars, 'firstOffset' | 'firstFingerprint' | 'firstTimeMs' | 'deletedTimeMs'>>;
 
 export type SegmentRow = readonly [
@@ -64,7 +64,7 @@ export type SegmentRow = readonly [
 
 export class TopicLog {
   readonly scalars: LogScalars;
-  /** The bytes of all segments. */
+  /** The total size of all segments, in bytes. */
   length = 0;
   readonly #files: WrittenFiles;
   readonly #segments: Segment[] = [];
@@ -119,7 +119,7 @@ export class TopicLog {
     return this.length + FILE_PAGE_LENGTH * this.#segments.length;
   }
 
-  /** The offset after the oldest segment. */
+  /** The offset after the last message of the oldest segment. */
   get oldestSegmentEnd(): number {
     return this.#segments[1]?.firstOffset ?? this.nextOffset;
   }
@@ -184,7 +184,7 @@ export class TopicLog {
   /** Makes the oldest messages unreadable. Their bytes stay on the disk until their segment is deleted. */
   trim(trim: Trim): void {
     const isInOldest = trim.firstOffset >= this.firstOffset && trim.firstOffset <= this.oldestSegmentEnd;
-    assert(isInOldest, 'a trim point must be in the oldest segment, and must not restore deleted messages');
+    assert(isInOldest, 'the new first offset must be in the oldest segment, and must not be below the current one');
     Object.assign(this.scalars, trim);
   }
 
@@ -193,13 +193,13 @@ export class TopicLog {
     return this.#segments.find(({ lastTimeMs }) => lastTimeMs >= timeMs)?.firstOffset ?? this.nextOffset;
   }
 
-  /** The number of the segment that has the offset. */
+  /** Returns the index in `segments` of the segment that contains the offset. */
   segmentNumberOf(offset: number): number {
     const segments = this.#segments;
     return countWhile(segments.length, (at) => itemAt(segments, at).firstOffset <= offset) - 1;
   }
 
-  /** Whether the loss describes a part of an existing segment. */
+  /** Whether the lost range lies within an existing segment, and has that segment's fingerprint. */
   covers({ segmentOffset, segmentFingerprint, position, end, firstOffset, nextOffset }: Loss): boolean {
     const at = this.segmentNumberOf(segmentOffset);
     const segment = this.#segments[at];

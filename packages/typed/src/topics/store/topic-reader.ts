@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads a topic from the disk of this member. What it finds can differ between the members, so only queries, responses
- * and leader entries use it. See docs/internals/typed-services.md#topics.
+ * Reads a topic from this member's disk. The result can differ between members, so it is used only for queries,
+ * responses and leader entries. See docs/internals/typed-services.md#topics.
  */
 
 import type { ServiceFiles } from '@aeron/cluster';
@@ -49,7 +49,7 @@ interface Gap extends Pick<Batch, 'firstOffset' | 'nextOffset' | 'fingerprintBef
 
 type SpanPart = Batch | Gap;
 
-/** All batches and gaps between two boundaries, in their order. */
+/** The batches and gaps between two consecutive entries of a segment's index, in file order. */
 interface Span {
   readonly parts: readonly SpanPart[];
   readonly end: Boundary;
@@ -88,7 +88,7 @@ export class SpanCache {
   }
 }
 
-/** The last result of `storedMsFrom` per requester, so that polling a stalled consumer's metrics reads no disk. */
+/** Caches the last result of `storedMsFrom` per requester, so that metrics of a stalled consumer need no disk read. */
 const knownTimes = new WeakMap<object, { readonly offset: number; readonly timeMs: number }>();
 
 /** Reads the messages of one topic. Use a reader for only one call, because its cached span would miss a repair. */
@@ -108,7 +108,9 @@ export class TopicReader {
     this.#cache = cache;
   }
 
-  /** Returns the batch that holds a retained message that is not marked as lost; undefined if it is corrupt. */
+  /**
+   * Returns the batch at `offset`, or undefined if it is corrupt. The offset must be retained, and not marked as lost.
+   */
   batchAt(offset: number): Batch | undefined {
     const part = this.#spanPartAt(offset);
     return part instanceof Batch ? part : undefined;
@@ -146,7 +148,7 @@ export class TopicReader {
   }
 
   /**
-   * Finds the cursor at which a reading loop starts. It throws an error rather than skip a message silently.
+   * Resolves the start position of a reader to a cursor. It throws an error rather than skip a message silently.
    *
    * @throws Rejection MESSAGES_DELETED, INCARNATION_CHANGED or INVALID_INPUT, and any error from `requireBatchAt`.
    */
@@ -173,11 +175,11 @@ export class TopicReader {
   }
 
   /**
-   * Finds the new start of the topic if the messages from before `timeMs` are deleted.
+   * Computes where the topic would start if the messages stored before `timeMs` were deleted.
    *
    * @param retainedOffset no message from this offset on may be deleted.
-   * @returns undefined if no message can be deleted, or if all of them can. The segments before the trim point must be
-   * deleted first.
+   * @returns undefined if no message can be deleted, or if all of them can. The segments before the new start must be
+   *   deleted first.
    */
   trimBefore(timeMs: number, retainedOffset: number): Trim | undefined {
     const { firstOffset, nextOffset } = this.#log;
@@ -191,7 +193,7 @@ export class TopicReader {
       const firstFingerprint = this.cursorAt(offset).fingerprint;
       return { firstOffset: offset, firstFingerprint, firstTimeMs: first.timeMs, deletedTimeMs };
     }
-    // The times within a gap are unknown, so the trim point is the gap's start. A gap is only deleted as a whole.
+    // The timestamps in a gap are unknown, so a gap is never partly deleted. The topic starts where the gap starts.
     const deletedTimeMs = this.#spanPartAt(Math.max(firstOffset, first.firstOffset - 1)).timeMs;
     return {
       firstOffset: first.firstOffset,
@@ -277,7 +279,7 @@ export class TopicReader {
     return this.#withoutLosses(wholeGap).find(({ nextOffset }) => offset < nextOffset) ?? wholeGap;
   }
 
-  /** Returns the parts of a gap that are not accepted as lost. Fingerprints next to a loss are stale, but unused. */
+  /** Removes the ranges accepted as lost from a gap. The fingerprints at the cuts are wrong, but are never used. */
   #withoutLosses(gap: Gap): Gap[] {
     const { firstOffset } = itemAt(this.#log.segments, gap.segmentNumber);
     const parts: Gap[] = [];
@@ -300,7 +302,7 @@ export class TopicReader {
     if (state?.isRepairing) {
       reject(
         'BEING_REPAIRED',
-        `the member is repairing these messages: topic=${this.topic.name} offset=${firstOffset}`,
+        `the member is repairing the requested messages: topic=${this.topic.name} offset=${firstOffset}`,
       );
     }
     const file = { segmentOffset: segment.firstOffset, segmentFingerprint: segment.fingerprint, position, end };
@@ -343,7 +345,7 @@ export class TopicReader {
     return findSpanPart(this.#lastParts, offset) ?? fail(`a topic was read past its end: offset=${offset}`);
   }
 
-  /** Reads the last span of a segment whose start satisfies `isReached`, or else the first span. */
+  /** Reads one span of a segment: the last one whose start boundary satisfies `isReached`, or else the first one. */
   #spanOf(
     segmentNumber: number,
     isReached: (start: Boundary) => boolean,
@@ -361,7 +363,7 @@ export class TopicReader {
     if (cached?.end.position === end.position) {
       return cached;
     }
-    // The last span of a topic grows, so only its new part is read.
+    // The last span of a topic grows with each append, so read only the part that is not cached yet.
     const parts = (cached?.parts ?? []).concat(this.#scan(segmentNumber, cached?.end ?? start, end));
     const heapBytes = CACHED_BATCH_LENGTH * parts.length + CACHED_RECORD_LENGTH * (end.offset - start.offset);
     const span = { parts, end };
@@ -384,7 +386,8 @@ export class TopicReader {
       const before = { offset: firstOffset, timeMs, position: block.position, fingerprint: fingerprintBefore };
       const after = { offset: nextOffset, timeMs, position: block.end, fingerprint };
       if (!(mayPrecede(known, before) && mayPrecede(after, end))) {
-        // A valid block that does not fit here comes from another file with the same name, so distrust the whole range.
+        // The block is intact but out of sequence, so it is from another file with the same name. Treat the range as a
+        // gap.
         this.#reportForeign(segmentNumber, block.position);
         return [gapBetween(segmentNumber, start, end)];
       }
@@ -462,7 +465,7 @@ function findSpanPart(parts: readonly SpanPart[], offset: number): SpanPart | un
   return match !== undefined && match.firstOffset <= offset ? match : undefined;
 }
 
-/** Whether two boundaries are consistent: either identical, or in ascending offset order. */
+/** Whether `first` can precede `second`: their offsets ascend, or they are identical if at the same file position. */
 function mayPrecede(first: Boundary, second: Boundary): boolean {
   return first.position === second.position
     ? first.offset === second.offset && first.fingerprint === second.fingerprint

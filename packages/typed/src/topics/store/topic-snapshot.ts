@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The sections that topics have in a snapshot. The stored name of each field is listed here, so that renaming a field
- * in the code does not change the file format.
+ * Saves and loads the snapshot sections for topics. The stored name of each field is listed here, so that renaming a
+ * field in the code does not change the file format.
  */
 
 import { AeronError, type StoredNames, storedCodec, withFields } from '@aeron/core/internal';
@@ -220,7 +220,7 @@ function topicRowOf(topic: Topic) {
 }
 
 function loadTopic(topics: Topics, name: string, { segments, ...row }: TopicRow): void {
-  // The index is copied, so that it no longer points into the chunk of the snapshot.
+  // Copy the index, so that it does not keep a reference to the snapshot's buffer.
   const log = topics.openLog({ ...row.log, index: Uint8Array.from(row.log.index) }, segments);
   const common = { name, log, consumers: new Map(), consumerQuotas: new CallerQuotas() };
   topics.add(
@@ -273,7 +273,7 @@ function loadConsumer(topics: Topics, topic: Topic, row: ConsumerRow): void {
   }
 }
 
-/** Returns the snapshot rows for the messages of all shared consumers. They are copied now, and encoded lazily. */
+/** Returns the snapshot rows for the messages of all shared consumers. The data is copied now, but encoded lazily. */
 function messageRowsOf(topics: readonly Topic[]): Iterable<readonly [string, unknown]> {
   const tables = topics.flatMap(({ name: topic, consumers }) =>
     [...consumers.values()].flatMap((each) =>

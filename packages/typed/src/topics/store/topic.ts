@@ -49,7 +49,7 @@ export interface ExclusiveConsumer extends ConsumerBase {
   epoch: number;
   /** The lowest valid epoch. Lower ones predate the last reset, or belong to an earlier consumer with this name. */
   firstEpoch: number;
-  /** The offset that a fenced instance committed late. The next active instance starts no earlier than this. */
+  /** The offset that an instance committed after it was fenced. The next active instance starts at or after it. */
   lateOffset: number;
   instance: number;
   /** The host and process of the last active instance; null once that instance has stopped cleanly. */
@@ -61,7 +61,7 @@ export interface ExclusiveConsumer extends ConsumerBase {
   /** Whether the last instance started at a checkpoint that its application stores, instead of at `offset`. */
   hasOwnCheckpoint: boolean;
   skipped: Acquired['skipped'];
-  /** Why an instance stopped at `offset`. */
+  /** The error that stopped an instance at `offset`, or null. */
   lastError: string | null;
 }
 
@@ -77,13 +77,13 @@ export interface SharedConsumer extends ConsumerBase {
   /** The parts received so far of a pending dead letter that is too large for one leader entry. */
   deadLetter: { readonly id: number; readonly parts: readonly Uint8Array[] } | null;
   /**
-   * When the timer must next check this consumer: the earliest lease expiry, or the earliest due time of a message if a
-   * worker has capacity.
+   * When the timer must next check this consumer. This is the earliest lease expiry or, if a worker has capacity, the
+   * earliest time at which a delayed message can be delivered.
    */
   dueMs: number | null;
-  /** The offset of the next redriven dead letter to deliver; the last one is just before `dead.redriveOffset`. */
+  /** The offset of the next redriven dead letter to deliver. The redriven range ends at `dead.redriveOffset`. */
   deadOffset: number;
-  /** Whether the consumer had no memory for its next message when it was last served. */
+  /** Whether the last attempt to dispatch a message to this consumer's workers hit the memory limit. */
   isAtLimit: boolean;
 }
 
@@ -95,26 +95,26 @@ interface TopicBase {
   settings: TopicSettings;
   /** For each setting, whether an operator or an application set it. The object is replaced, never changed in place. */
   setBy: SettingOrigins;
-  /** When retention by age checks the topic next. */
+  /** The time of the next age-based retention check for this topic. */
   dueMs: number | null;
-  /** Whether `keepUnread` keeps an expired message until a consumer makes progress. */
+  /** Whether `keepUnread` prevents the deletion of an expired message until a consumer advances. */
   isRetentionBlocked: boolean;
   readonly log: TopicLog;
   readonly consumers: Map<string, Consumer>;
-  /** How many of its consumers each caller owns. */
+  /** The number of this topic's consumers that each caller owns. */
   readonly consumerQuotas: CallerQuotas;
 }
 
 /** The caller whose quota a message counts against; null for anonymous callers and for removed callers. */
 export type Publisher = string | null;
 
-/** A topic to which clients publish, or the events of the service. */
+/** A topic that is not a dead-letter topic. It holds messages that clients publish, or the service's events. */
 export interface RootTopic extends TopicBase {
   readonly kind: 'messages' | 'events';
   isOwnerMember: boolean;
   /** Whether a caller other than its owner has ever published to it. */
   hasOtherPublishers: boolean;
-  /** The disk bytes charged to each publisher. For a topic of messages, they add up to `diskBytes`. */
+  /** The disk bytes charged to each publisher. If `kind` is 'messages', their sum is the log's `diskBytes`. */
   readonly published: Map<Publisher, number>;
   /** The topic's dead letters, by the name of their consumer. They can outlive that consumer. */
   readonly deadLetters: Map<string, DeadLetters>;
@@ -127,7 +127,7 @@ export interface DeadLetters extends TopicBase {
   readonly consumerName: string;
   /** The offset after the last redriven dead letter. */
   redriveOffset: number;
-  /** The dead letters before this offset were redriven, and are done. */
+  /** The dead letters before this offset have been redriven and completed. */
   doneOffset: number;
 }
 
@@ -141,7 +141,7 @@ export function deadLettersOf(topic: Topic, consumer: string): DeadLetters | und
   return topic.kind === 'deadLetters' ? undefined : topic.deadLetters.get(consumer);
 }
 
-/** The owner of a consumer name, or undefined if it is free. A dropped consumer's dead letters keep the name. */
+/** The owner of a consumer name, or undefined if it is unused. A dropped consumer's dead letters reserve its name. */
 export function consumerOwnerOf(topic: Topic, consumer: string): string | undefined {
   return (topic.consumers.get(consumer) ?? deadLettersOf(topic, consumer))?.owner;
 }
@@ -194,14 +194,14 @@ export function neededOffsetOf(consumer: Consumer): number {
 }
 
 /**
- * The `maxAgeMs` that dead letters inherit from their topic; null for other topics, or if the source topic has
- * `keepUnread`.
+ * The `maxAgeMs` that a dead-letter topic inherits from its source topic. Null if the source topic has `keepUnread`, or
+ * if `topic` is not a dead-letter topic.
  */
 export function inheritedAgeOf(topic: Topic): number | null {
   return topic.kind === 'deadLetters' && !topic.root.settings.keepUnread ? topic.root.settings.maxAgeMs : null;
 }
 
-/** The settings of the topic, with the age that dead letters inherit. */
+/** The settings of the topic. For a dead-letter topic, `maxAgeMs` is capped at the inherited value. */
 export function effectiveSettings(topic: Topic): TopicSettings {
   const { settings } = topic;
   const ageMs = inheritedAgeOf(topic);
@@ -263,7 +263,7 @@ export function consumerInfo(topic: Topic, consumer: Consumer): ConsumerProgress
   };
 }
 
-/** The offset at which a loop or a consumer starts. @throws Rejection MESSAGES_DELETED or INVALID_INPUT. */
+/** Resolves a start position to an offset. @throws Rejection MESSAGES_DELETED or INVALID_INPUT. */
 export function offsetOf(topic: Topic, from: KnownStart, consumer: string | null = null): number {
   const { log, name } = topic;
   if (typeof from === 'string') {

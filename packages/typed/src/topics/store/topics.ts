@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** All topics of a service. Each change goes through here, so that quotas, timers and waiting readers follow it. */
+/** All topics of a service. Every change is made here, so that quotas, timers and waiting readers are updated. */
 import { hash as digest } from 'node:crypto';
 import type { EntryTime } from '@aeron/cluster/internal';
 import { assert, DELETION_DELAY_MS, mixHashString, mixHashWord } from '@aeron/core/internal';
@@ -29,7 +29,7 @@ import { recordTimeAhead, type WallTimeScalars } from './wall-time.ts';
 
 /** The `maxBytes` for dead letters if their topic has no `maxBytes`. */
 const DEAD_LETTERS_LENGTH = 1024 ** 3;
-/** Dead-letter segments are sized as for this `maxBytes`: small, since only whole segments can be freed. */
+/** Caps the `maxBytes` used to size dead-letter segments. They stay small, as only complete segments are freed. */
 const SMALL_TOPIC_LENGTH = 4 * 1024 ** 2;
 
 export type TopicFiles = WrittenFiles & ReadFiles;
@@ -45,7 +45,7 @@ export interface TopicScalars extends WallTimeScalars {
   lastTopicId: number;
   /** The last number that was issued as the epoch of an exclusive consumer, or as the lease of a shared consumer. */
   lastToken: number;
-  /** When the timer of the topics expires; null if it is not set. */
+  /** The deadline of the timer that all topics share; null if the timer is not set. */
   topicTimerMs: number | null;
   readonly diskLevel: number;
 }
@@ -57,13 +57,15 @@ export class Topics {
   readonly leaderEntries = new LeaderEntryQueue();
   readonly ownerUsage: OwnerUsage;
   readonly scalars: TopicScalars;
-  /** The topics that the current entry has changed. */
+  /** The topics that the current log entry has changed. */
   readonly changed = new Set<Topic>();
-  /** The shared consumers that the current entry has to serve when it ends. */
+  /** The shared consumers whose messages must be dispatched at the end of the current log entry. */
   readonly dueWork = new Set<SharedConsumer>();
-  /** Counts the changes of grants and owners in this process. Waiting readers are checked again after each. */
+  /**
+   * The number of grant and ownership changes in this process. Each change rechecks the waiting readers' permissions.
+   */
   permissionChangeCount = 0;
-  /** The earliest time for which the current log entry has requested the topics' timer. */
+  /** The earliest timer deadline that was requested while applying the current log entry. */
   wakeAtMs = Number.POSITIVE_INFINITY;
   readonly #files: TopicFiles;
   readonly #keys: IdempotencyKeys;
@@ -148,7 +150,10 @@ export class Topics {
       this.#removeConsumer(topic, consumer);
     }
     if (topic.kind === 'deadLetters') {
-      assert(topic.root.consumers.get(topic.consumerName)?.kind !== 'shared', 'a consumer would lose its dead letters');
+      assert(
+        topic.root.consumers.get(topic.consumerName)?.kind !== 'shared',
+        'cannot delete a dead-letter topic while its shared consumer exists',
+      );
       topic.root.deadLetters.delete(topic.consumerName);
     } else {
       topic.deadLetters.forEach((dead) => void this.delete(dead, nowMs));
@@ -162,7 +167,7 @@ export class Topics {
   append(topic: Topic, records: Uint8Array, count: number, entryContext: EntryTime, publisher: Publisher = null): void {
     let rows: Uint8Array | undefined;
     for (const consumer of topic.consumers.values()) {
-      // Add the new messages directly to an up-to-date index, so that a consumer that keeps up needs no leader entry.
+      // If the consumer's index is up to date, add the new messages to it now, which saves a leader entry later.
       if (consumer.kind === 'shared' && consumer.messageIndex.nextOffset === topic.log.nextOffset) {
         const capacity = Math.max(0, this.ownerUsage.indexLimitOf(consumer) - consumer.messageIndex.count);
         rows ??= indexRowsOf(records, count, entryContext.nowMs);
@@ -199,7 +204,7 @@ export class Topics {
    * Applies the leader entry that `expire` requested.
    *
    * @param verifiedTimeMs the time against which the age of messages is measured: see `verifiedTimeMsOf`.
-   * @param trim the part of the oldest segment that is too old.
+   * @param trim the new start of the topic, if part of the oldest segment has expired.
    */
   deleteOld(topic: Topic, verifiedTimeMs: number, trim: Trim | null, nowMs: number): void {
     const { firstOffset } = topic.log;
@@ -212,7 +217,9 @@ export class Topics {
     this.#afterChange(topic, nowMs, firstOffset, verifiedTimeMs);
   }
 
-  /** Updates the offset of cluster time from the wall clock, and shifts the messages that are due at a wall time. */
+  /**
+   * Records how far cluster time is ahead of the wall clock, and reschedules messages that wait for a wall-clock time.
+   */
   setTimeAhead(aheadMs: number, nowMs: number): void {
     const growthMs = recordTimeAhead(this.scalars, aheadMs, nowMs);
     for (const topic of growthMs === 0 ? [] : this.all.values()) {
@@ -330,7 +337,7 @@ export class Topics {
     this.ownerUsage.onDeletion(topic, nowMs);
     this.changed.add(topic);
     const expiryMs = nextExpiryOf(topic, verifiedTimeMs);
-    // While the clocks disagree, ask the leader again every hour, because they may be corrected at any time.
+    // While cluster time is far ahead of the verified time, recheck every hour, as the clocks may be corrected.
     const maxMs = nowMs - verifiedTimeMs > DELETION_DELAY_MS ? DELETION_DELAY_MS : Number.POSITIVE_INFINITY;
     const dueMs = expiryMs === null ? null : nowMs + Math.min(expiryMs - verifiedTimeMs, maxMs);
     if (dueMs !== null && (topic.dueMs === null || dueMs < topic.dueMs)) {

@@ -1,30 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the log records about the offset between cluster time and the wall clocks. Cluster time never goes back, so it
- * stays ahead after a leader whose clock was ahead. See docs/internals/typed-services.md#clock-skew.
+ * Replicated state about the difference between cluster time and the wall clocks. Cluster time never decreases, so if a
+ * leader's clock was ahead, cluster time stays ahead under later leaders. See
+ * docs/internals/typed-services.md#clock-skew.
  */
 import { DELETION_DELAY_MS, LARGE_STEP_MS } from '@aeron/core/internal';
 
-/** The time for a new leader to confirm that cluster time is still ahead. After that, the offset is cleared. */
+/** How long a new leader has to confirm that cluster time is still ahead. Otherwise `timeAheadMs` is reset. */
 const CONFIRMATION_MS = 10_000;
 
-/** All times are cluster times. 0 represents never. */
+/** All timestamps are in cluster time. A timestamp of 0 means that the event has never occurred. */
 export interface WallTimeScalars {
   lastEntryMs: number;
   /** The time of the last entry that came more than `LARGE_STEP_MS` after the one before it. */
   gapEndMs: number;
   /** How far cluster time is ahead of the wall clocks, as a leader has logged it. */
   timeAheadMs: number;
-  /** When `timeAheadMs` lapses, unless the current leader logs it first. */
+  /** When `timeAheadMs` expires, unless the current leader confirms it in the log before then. */
   timeAheadUntilMs: number | null;
   /** When the wall clocks last jumped forward by more than `LARGE_STEP_MS` relative to cluster time. */
   wallStepMs: number;
 }
 
-/** The leader's local view of time, which decides each deletion by age. */
+/** The leader's local clock readings, which are checked before messages are deleted by age. */
 export interface OwnClock {
   readonly wallMs: number;
-  /** The cluster time since which this process has seen cluster time pass without a large step. */
+  /** The cluster time since which this process has observed no large jump in cluster time. */
   readonly steadySinceMs: number;
 }
 
@@ -39,7 +40,7 @@ export function recordNewLeader(scalars: WallTimeScalars, nowMs: number): void {
   scalars.timeAheadUntilMs = scalars.timeAheadMs === 0 ? null : nowMs + CONFIRMATION_MS;
 }
 
-/** Records how far cluster time is ahead of the wall clocks. @returns the change. */
+/** Records how far cluster time is ahead of the wall clocks. @returns the change from the previous value. */
 export function recordTimeAhead(scalars: WallTimeScalars, aheadMs: number, nowMs: number): number {
   const growthMs = aheadMs - scalars.timeAheadMs;
   scalars.timeAheadMs = aheadMs;

@@ -19,12 +19,12 @@ export interface Instance extends InstanceOrigin {
   /** Null when the session is closed. The worker may still run, so it keeps its leases. */
   sessionId: number | null;
   credit: Credit;
-  /** The time of the worker's last take. Null if it must send a take before it gets more messages. */
+  /** The time of the worker's last `take` request. If null, it gets no messages until it sends another. */
   takenMs: number | null;
-  /** The worker keeps its messages at least until this time. */
+  /** None of the worker's leases expires before this time. */
   untilMs: number;
   isStopping: boolean;
-  /** Whether new messages come first in the worker's next lease. New messages and retries alternate. */
+  /** Whether the worker's next lease prefers new messages to retries. The preference alternates. */
   prefersNew: boolean;
   /**
    * The lease that the worker has not acknowledged yet. The worker gets no other lease until it acknowledges this one.
@@ -33,8 +33,8 @@ export interface Instance extends InstanceOrigin {
   readonly leases: Set<Lease>;
   inFlightCount: number;
   /**
-   * The number of in-flight messages that failed before or are possible poison messages. `possiblePoisonCount` counts
-   * only the possible poison messages.
+   * The number of in-flight messages that are retries or suspected poison messages. `possiblePoisonCount` counts only
+   * the latter.
    */
   retryCount: number;
   possiblePoisonCount: number;
@@ -46,7 +46,7 @@ export interface Lease {
   /** The start of the lease, on the worker's clock. */
   readonly startMs: number;
   readonly untilMs: number;
-  /** The ids of the lease's messages. The list may also have ids that the lease no longer holds. */
+  /** The ids of the lease's messages. The list may still include messages that were released from the lease. */
   ids: number[];
   inFlightCount: number;
   /** For each message whose lease was extended, the new end time, by message id. */
@@ -58,7 +58,7 @@ export type StoredInstance = ReturnType<Workers['stored']>[number];
 export class Workers {
   readonly instances = new Map<number, Instance>();
   readonly leases = new Map<number, Lease>();
-  /** The instances that can get a lease now, the longest waiting first. */
+  /** The workers that can get a lease now, ordered from the longest wait to the shortest. */
   readonly available = new Set<Instance>();
   inFlightCount = 0;
   extensionCount = 0;
@@ -82,14 +82,14 @@ export class Workers {
     }
   }
 
-  /** An estimate of the memory in bytes. It is the same on all members. */
+  /** The estimated memory usage in bytes. The estimate is the same on all members. */
   get memoryLength(): number {
     const { instances, leases, inFlightCount, extensionCount } = this;
     const leasesLength = LEASE_LENGTH * leases.size + HELD_LENGTH * inFlightCount + EXTENSION_LENGTH * extensionCount;
     return INSTANCE_LENGTH * instances.size + leasesLength;
   }
 
-  /** The instances that are connected, and want messages. */
+  /** The number of workers that are connected and not stopping. */
   get runningCount(): number {
     return [...this.instances.values()].filter(({ sessionId, isStopping }) => sessionId !== null && !isStopping).length;
   }
@@ -153,7 +153,7 @@ export class Workers {
     this.#updateIndex('add', instance);
   }
 
-  /** A take renews all leases of the worker, and replaces its credit. */
+  /** Handles a `take` request, which renews all leases of the worker and replaces its flow-control credit. */
   onTake(
     instance: Instance,
     take: Credit & { received: number; isStopping: boolean },
@@ -213,8 +213,8 @@ export class Workers {
   }
 
   /**
-   * Updates an instance's membership in `available`. Removes the instance if it is stopping or disconnected,
-   * and holds no message. Call it after each change.
+   * Adds the worker to `available`, or removes it. Deletes a stopping or disconnected worker that has no messages in
+   * flight. Call this after each change to a worker.
    */
   refresh(instance: Instance): void {
     const { isStopping, sessionId, takenMs, unreceived, inFlightCount } = instance;
