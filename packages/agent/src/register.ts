@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Installs event logging for all drivers of a process: `node --import @aeron/agent/register program.js`. Worker threads
- * load this module, too, and use what the main thread has installed.
+ * load this module, too, and share the event log of the main thread.
  */
 import { isMainThread } from 'node:worker_threads';
 import { EXIT_FAILURE, EXIT_USAGE, isAeronError } from '@aeron/core/internal';

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The public entry point: the generator as a function. The aeron-sbe command does the same with files. */
+/**
+ * The public entry point: the code generator as a function. The `aeron-sbe` command also reads and writes the files.
+ */
 
 export { type GenerateOptions, generateSbe } from './commands/generate.ts';
 export type { EmittedFile } from './emit/files.ts';

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** Enables and disables event logging in a running process, identified by the Aeron directory of one of its drivers. */
+/** Enables and disables event logging in a running process. It finds the process by a driver's Aeron directory. */
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import { durationInMs, findCommand, nodePlatform, settingsTable, text } from '@aeron/core/internal';
 import { runProgram } from '@aeron/core/internal-program';
@@ -39,7 +39,7 @@ void runProgram({
   description: 'Enables or disables event logging in a running process',
   arguments: [
     { usage: '<command>', doc: 'command to run', choices: CONTROL_ACTIONS },
-    { usage: '[events]', doc: 'groups, names and ids, separated by commas (default: all)' },
+    { usage: '[events]', doc: 'event groups, event names or event ids, separated by commas (default: all)' },
   ],
   commands: COMMANDS,
   settings,

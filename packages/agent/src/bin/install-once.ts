@@ -29,7 +29,7 @@ type WithEventLog = typeof globalThis & {
  * Installs event logging. Call it before launching drivers. Later calls return the event log of the first call, even if
  * the package was loaded twice.
  *
- * @param options the settings. They override `-D` on the command line, which overrides the environment.
+ * @param options the settings. They take precedence over `-D` arguments, which take precedence over the environment.
  * @throws ConfigurationError listing every invalid setting.
  */
 export function installEventLog(options: AgentOptions = {}): EventLog {
@@ -67,7 +67,7 @@ function installOnce(sources: AgentSources): EventLog {
   return shared[INSTALLED];
 }
 
-/** Whether the script is a server with properties files among its arguments. */
+/** Whether the command line starts one of the Aeron server commands, and passes properties files to it. */
 export function readsProperties([, program = '', ...args]: readonly string[]): boolean {
   const hasFiles = args.some((each, i) => !each.startsWith('-') && args[i - 1] !== '-D');
   return hasFiles && PROGRAMS_WITH_PROPERTIES.has(parse(program).name);
@@ -80,7 +80,7 @@ export function collectSettings(args: readonly string[], environment: Settings['
   return { environment: { ...environment, ...Object.fromEntries(defined) }, properties };
 }
 
-/** Properties of event logging set by `-Dname=value` and `-D name=value`, as in aeronmd. */
+/** Parses the event logging properties from `-Dname=value` and `-D name=value` arguments, as aeronmd does. */
 function parseDefineArgs(args: readonly string[]): Record<string, string> {
   const properties: Record<string, string> = {};
   args.forEach((argument, index) => {

@@ -7,8 +7,8 @@ import { nodePlatform } from '@aeron/core/internal';
 
 /**
  * Opens the events of a component for logging from the calling thread. All events are off in a process without event
- * logging. Check `isOn` before logging an event. Call `refresh` regularly, for example once per duty cycle, to apply
- * changes of the selection.
+ * logging. Check `isOn` before logging an event. Call `refresh` regularly, for example once per duty cycle, to pick up
+ * changes to the set of enabled events.
  */
 export function openEvents<R extends EventRows>(table: EventTable<R>): EventSource<R> {
   return findEvents(table, nodePlatform());

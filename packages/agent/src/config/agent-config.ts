@@ -32,7 +32,7 @@ export function resolveAgentConfig(sources: AgentSources): AgentConfig {
   return resolveSettings(agentSettings, { options: {}, ...sources });
 }
 
-/** The events of a component that the settings enable. Works for components defined by the user, too. */
+/** Returns the mask of the events in `table` that the settings enable. The table may also be user-defined. */
 export function enabledEvents(
   table: EventTable,
   { options = {}, environment, properties }: AgentSources,
@@ -75,7 +75,7 @@ const isPowerOfTwo = (value: number): string | undefined =>
 const events = (property: string, component: string) =>
   text({
     property,
-    doc: `Events of ${component} to log: \`all\`, names and ids, separated by commas; for the driver also \`admin\` (all but frames). Case matters. Unknown events are reported and ignored.`,
+    doc: `Events of ${component} to log: \`all\`, names and ids, separated by commas; the driver also accepts \`admin\` (all but frame events). Names are case-sensitive. Unknown events are reported and ignored.`,
   });
 const disabled = (property: string, component: string) =>
   text({
@@ -95,7 +95,7 @@ const selectionSettings = settingsTable(
   'Events',
 );
 
-/** Class names of the readers in all releases of Java Aeron. */
+/** Maps the reader class names from all Java Aeron releases to the names of the built-in readers. */
 const READERS = {
   'io.aeron.agent.EventLogReaderAgent': 'default',
   'io.aeron.logging.CborLoggerReaderAgent': 'default',
@@ -132,7 +132,7 @@ const outputSettings = settingsTable(
     eventLogThrowExceptions: boolean({
       property: 'aeron.event.log.throw.exceptions',
       default: false,
-      doc: 'For tests: throw when an event cannot be logged. By default, such events are counted.',
+      doc: 'For tests: throw when an event cannot be logged. By default, the failure is only counted.',
     }),
     eventBufferLength: size({
       property: 'aeron.event.buffer.length',
@@ -152,7 +152,7 @@ const extensionSettings = settingsTable(
       property: 'aeron.event.log.style',
       default: '1.53',
       aliases: { cbor: '1.53', classic: '1.52', c: '1.52', ndjson: 'json' },
-      doc: 'Log line format: that of Java Aeron 1.53 and later, that of earlier Java Aeron and the C driver, or JSON with one document per line.',
+      doc: 'Log line format: `1.53` (Java Aeron 1.53 and later), `1.52` (earlier Java Aeron and the C driver), or `json` (one document per line).',
     }),
     eventLogExtensions: list({
       property: 'aeron.event.log.extensions',

@@ -11,7 +11,7 @@ import { type EventMask, type EventTable, EventTypeCode, hasEvent, maskOf, NO_EV
 const ALL = 'all';
 const NONE = 'none';
 
-/** Bits of the C driver's mask. */
+/** Maps the bits of the C driver's event mask to the names of the events that they enable. */
 const MASK_GROUPS: readonly { readonly bits: number; readonly pattern: RegExp }[] = [
   { bits: 0x1, pattern: /^CMD_IN_/ },
   { bits: 0x2, pattern: /^CMD_OUT_/ },

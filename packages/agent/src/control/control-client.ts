@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Sends a request to the process that logs events of an Aeron directory, and waits for the reply. */
+/** Sends a request to the process that logs the events of the driver in an Aeron directory, and awaits the reply. */
 import { AeronError, isAeronError, type Platform, withFields } from '@aeron/core/internal';
 import { ControlFile } from './control-file.ts';
 import { type ControlRequest, type ControlResponse, parseResponse } from './control-messages.ts';
@@ -47,7 +47,7 @@ function openFile({ platform, aeronDirectory }: ControlCall): ControlFile {
   } catch (error) {
     if (isAeronError(error, 'FILE_ACCESS')) {
       const advice =
-        'start the driver with --import @aeron/agent/register if it runs in Node. This command cannot change ' +
+        'start the driver with --import @aeron/agent/register if it runs in Node.js. This command cannot change ' +
         'the events of a Java or C driver: start that driver with aeron.event.log or AERON_EVENT_LOG';
       throw new AeronError(
         'AERON',

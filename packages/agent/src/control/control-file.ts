@@ -125,7 +125,8 @@ export class ControlFile {
   }
 
   /**
-   * Sets the request generation to `to` if it is still `from`. That is atomic, because several processes may try it.
+   * Sets the request generation to `to` if it is still `from`. The update is atomic, because several processes may send
+   * requests.
    *
    * @returns false when another process has changed the generation first.
    */
@@ -143,7 +144,7 @@ export class ControlFile {
     return this.#get(REQUEST_LENGTH_OFFSET, REQUEST_OFFSET, MAX_REQUEST_LENGTH);
   }
 
-  /** Writes a request. @throws AeronError INVALID_ARGUMENT if it is too long. */
+  /** Writes a response. @throws AeronError INVALID_ARGUMENT if it is too long. */
   putResponse(text: string, generation: number): void {
     this.#put(RESPONSE_LENGTH_OFFSET, RESPONSE_OFFSET, MAX_RESPONSE_LENGTH, text);
     this.#buffer.putInt32Release(RESPONSE_GENERATION_OFFSET, generation);

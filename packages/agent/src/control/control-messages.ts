@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Control requests to a process that logs events, and its replies. They are JSON in the control file. */
+/** Requests that control the event logging of a process, and the responses. Both are JSON in the control file. */
 import { AeronError, withFields } from '@aeron/core/internal';
 
-/** `on` adds events, `set` replaces the selection, `off` removes events. */
+/** `on` enables the given events, `off` disables them, and `set` enables them and disables all others. */
 export const CONTROL_ACTIONS = ['status', 'on', 'set', 'off'] as const;
 export type ControlAction = (typeof CONTROL_ACTIONS)[number];
 
@@ -10,7 +10,7 @@ export interface ControlRequest {
   readonly action: ControlAction;
   /** Component whose events to change, such as `driver`. Case does not matter. */
   readonly component: string;
-  /** Groups, names and ids, as in the settings. */
+  /** Comma-separated event groups, event names and event ids, in the same format as in the settings. */
   readonly events: string;
 }
 
@@ -28,9 +28,9 @@ export interface ControlResponse {
   readonly droppedCount: number;
   /** Events that could not be encoded. */
   readonly failedCount: number;
-  /** Records that could not be decoded. */
+  /** Number of ring buffer records that could not be decoded. */
   readonly malformedCount: number;
-  /** Where events go: the path of a file, `standard output`, or the name of a reader. */
+  /** Where events are written: a file path, `standard output`, or the name of the configured event reader. */
   readonly output: string;
 }
 
@@ -44,7 +44,7 @@ export function parseRequest(text: string): ControlRequest {
   return { action, component: requireString(fields, 'component'), events: requireString(fields, 'events') };
 }
 
-/** Parses a JSON control request. @throws AeronError INVALID_ARGUMENT naming the invalid field. */
+/** Parses a JSON control response. @throws AeronError INVALID_ARGUMENT naming the invalid field. */
 export function parseResponse(text: string): ControlResponse {
   const fields = parseObject(text);
   const { components, problem } = fields;

@@ -18,7 +18,7 @@ export interface ControlServerOptions {
 
 interface ControlledDirectory {
   readonly file: ControlFile | undefined;
-  /** Generation of the last request that was handled. */
+  /** Generation (sequence number in the control file) of the last request that was handled. */
   seenGeneration: number;
 }
 
@@ -126,7 +126,7 @@ export class ControlActions {
     return { ...(problem !== undefined && { problem }), ...this.#status() };
   }
 
-  /** Reply to an invalid request. */
+  /** Builds the response to an invalid request. */
   reject(problem: string): ControlResponse {
     return { problem, ...this.#status() };
   }
@@ -158,7 +158,7 @@ export class ControlActions {
     return undefined;
   }
 
-  /** Logs a START event with the component's version, as happens when a process starts. */
+  /** Logs a START event with the component's version. The same event is logged when a process starts. */
   #logStart(table: EventTable): void {
     if (table.rows['START'] !== undefined) {
       const source = new EventSource(table, this.#options.memory, this.#options.clock);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decodes records in Aeron's format from 1.53 on: an array of time, type id, name, an indefinite-length
- * map of fields, and a flag for truncation. Supports only the part of CBOR that such records use. All input is
- * validated, and a record with anything else is malformed.
+ * Decodes event records in the CBOR format of Java Aeron 1.53 and later. A record is an array of time, type id, name,
+ * an indefinite-length map of fields, and a truncation flag. All input is validated. A record that uses any other CBOR
+ * feature is rejected as malformed.
  *
  * @source aeron-client/CborDecode
  */
@@ -61,7 +61,7 @@ export function decodeRecord(
   return { typeId, context, name, timeNs, fields, isTruncated, recordBytes: length };
 }
 
-/** Reads a record from start to end, and never beyond it. */
+/** Reads the CBOR values of one record in order, and never reads past the end of the record. */
 class CborInput {
   readonly #buffer: AtomicBuffer;
   #at: number;
@@ -99,7 +99,7 @@ class CborInput {
   takeBreak(): boolean {
     const isBreak = this.#buffer.getUint8(this.#take(1)) === 0xff;
     if (!isBreak) {
-      this.#at--; // the byte starts the next value
+      this.#at--; // not a break marker, so the byte belongs to the next value
     }
     return isBreak;
   }

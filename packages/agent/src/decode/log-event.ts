@@ -4,7 +4,7 @@
 /** Kind of a field that holds an encoded message. */
 export type MessageKind = 'frame' | 'command' | 'sbe' | 'bytes';
 
-/** A value, with its kind, which decides how it is printed. */
+/** The value of an event field. Its `kind` determines how the value is printed. */
 export type LogValue =
   | { readonly kind: 'number'; readonly value: number | bigint }
   | { readonly kind: 'bool'; readonly value: boolean }
@@ -22,10 +22,10 @@ export interface LogField {
 /** A logged event. */
 export interface LogEvent {
   readonly typeId: number;
-  /** Component, such as `DRIVER`. */
+  /** The component that logged the event, such as `DRIVER`. */
   readonly context: string;
   readonly name: string;
-  /** Monotonic time of the process that logged the event. */
+  /** When the event was logged, on the monotonic clock of the logging process. */
   readonly timeNs: number;
   readonly fields: readonly LogField[];
   /** Whether part of the event did not fit into the record. */

@@ -15,7 +15,7 @@ import { CollectingWriter, CountingWriter } from '../writers/memory-writers.ts';
 import { RollingFile } from '../writers/rolling-file.ts';
 import { findExport, type LoadModule } from './load-extensions.ts';
 
-/** Passed to `createEventWriter` of a user's module. */
+/** The argument of `createEventWriter`, the function that a user-defined writer module exports. */
 export interface EventWriterDependencies {
   readonly config: AgentConfig;
   readonly catalogue: EventCatalogue;
@@ -80,7 +80,7 @@ function newOutput(config: AgentConfig, format: LineFormat, dependencies: Writer
     : new RollingFile({ files: platform.files, path, maxLength: fileMaxLength(config, warn), firstLine, onError });
 }
 
-/** The components that have enabled events, with their versions. */
+/** Lists the name and version of each component that has at least one event enabled. */
 function loggersText({ catalogue, memory }: WriterDependencies): string {
   return catalogue.tables
     .filter(({ typeCode, rows }) => Object.values(rows).some(({ id }) => hasEvent(memory.enabled(typeCode), id)))

@@ -36,7 +36,7 @@ export class EventLogReader implements Agent {
     this.#options = options;
   }
 
-  /** Records that could not be decoded. */
+  /** Number of ring buffer records that could not be decoded. */
   get malformedCount(): number {
     return this.#malformedCount;
   }

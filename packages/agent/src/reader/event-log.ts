@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The event log of this process, as an application uses it: select events, and read what was collected. */
+/** The application's API for the event log of this process: it selects events and reads the collected events. */
 import { type EventMemory, type EventRows, EventSource, type EventTable } from '@aeron/codecs/internal';
 import { AeronError, type Platform, type ThreadHandle, withFields } from '@aeron/core/internal';
 import { selectEvents } from '../config/event-selection.ts';
@@ -71,7 +71,7 @@ export class EventLog {
     this.memory.setEnabled(table.typeCode, mask);
   }
 
-  /** Opens the events of a component for logging from the calling thread. */
+  /** Returns an event source, with which the calling thread logs the events of the component in `table`. */
   open<R extends EventRows>(table: EventTable<R>): EventSource<R> {
     return new EventSource(table, this.memory, this.#platform.clock);
   }
@@ -96,7 +96,7 @@ export class EventLog {
   }
 
   /**
-   * Deletes everything collected or counted. Needs the reader `collecting` or `counting`.
+   * Deletes all collected events or event counts. The setting `eventLogReader` must be `collecting` or `counting`.
    *
    * @throws the errors of `startCollecting`.
    */
@@ -104,7 +104,7 @@ export class EventLog {
     await this.#sendRequest({ kind: 'reset' });
   }
 
-  /** The title, followed by the collected events, one per line. @throws the errors of `startCollecting`. */
+  /** Returns the collection's title, then one line per collected event. @throws the errors of `startCollecting`. */
   async collectedLines(): Promise<readonly string[]> {
     return (await this.#sendRequest({ kind: 'lines' })) as readonly string[];
   }
@@ -137,8 +137,7 @@ export class EventLog {
     const id = ++this.#lastId;
     const { scheduler } = this.#platform;
     return new Promise((resolve, reject) => {
-      // This timer also keeps the process alive while a caller waits for the reply. The reader thread would not keep it
-      // alive.
+      // The timer also keeps the process alive until the response arrives. The reader thread does not.
       const timer = scheduler.after(
         RESPONSE_TIMEOUT_MS,
         () => {

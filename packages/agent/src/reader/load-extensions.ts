@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Loads modules named by settings: event tables and readers defined by the user. Each thread loads the ones that it
+ * Loads the user-defined event tables and event readers that the settings name. Each thread loads the modules that it
  * needs.
  */
 import type { EventTable } from '@aeron/codecs/internal';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Messages between the reader thread and the thread that installed event logging. Plain data, since they are cloned.
+ * Messages between the reader thread and the thread that installed event logging. They hold only plain data, because
+ * they are cloned between threads.
  */
 import type { AgentConfig } from '../config/agent-config.ts';
 

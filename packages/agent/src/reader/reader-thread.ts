@@ -16,7 +16,7 @@ import type { ReaderConfig, ReaderRequest, ReaderResponse } from './reader-confi
 
 /** Sleep time while events are enabled, as in Java Aeron. */
 const IDLE_SLEEP_MS = 1;
-/** Sleep time while no event is enabled. It limits how long a control request waits. */
+/** Sleep time while no event is enabled. This is the maximum delay before a control request is handled. */
 const DISABLED_SLEEP_MS = 100;
 const CONTROL_INTERVAL_NS = 50_000_000;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Sample values for each field of each event, including the limits of the record formats. */
+/** Sample values for each field of each event, including the boundary values of the record formats. */
 import type { FieldKind, LogEventRow } from '@aeron/codecs/internal';
 import type { LogEvent } from '../decode/log-event.ts';
 
@@ -33,7 +33,7 @@ const SAMPLES: Readonly<Record<FieldKind, readonly unknown[]>> = {
   sbe: [new Uint8Array(8), Uint8Array.from({ length: 40 }, (_, i) => 200 - i)],
 };
 
-/** Several sets of values for an event. Together they contain each sample of each field. */
+/** Returns several sets of field values for an event. Each sample of a field occurs in at least one set. */
 export function sampleValues(row: LogEventRow): Record<string, unknown>[] {
   const kinds = Object.entries(row.fields);
   const rounds = Math.max(...kinds.map(([, kind]) => SAMPLES[kind].length), 1);
@@ -44,12 +44,12 @@ export function sampleValues(row: LogEventRow): Record<string, unknown>[] {
   );
 }
 
-/** The values of an event after reading it back, comparable to those that were written. */
+/** Returns the field values of a decoded event, converted so that they can be compared with the logged values. */
 export function readValues(event: LogEvent): Record<string, unknown> {
   return Object.fromEntries(event.fields.map(({ name, value }) => [name, comparable(value.value)]));
 }
 
-/** Converts a value for comparison: numbers by value, addresses and messages by their bytes. */
+/** Normalizes a value for comparison: numbers become decimal strings, and byte arrays become hex strings. */
 export function comparable(value: unknown): unknown {
   return typeof value === 'bigint' ? String(value) : typeof value === 'number' ? String(value) : normalizeBytes(value);
 }

@@ -20,13 +20,13 @@ import { sbeText } from './sbe-text.ts';
 
 const INT32_BITS = 32n;
 /**
- * The maximum number of bytes that Java Aeron up to 1.52 captures of an event. It is 4096, minus a line separator and
- * the header of the record.
+ * Java Aeron up to 1.52 captures at most this many bytes of an event: 4096, minus a line separator and the record
+ * header.
  */
 const MAX_CLASSIC_CAPTURE_LENGTH = 4079;
 /**
- * The fixed number of bytes that each kind of value takes in a record of Java Aeron up to 1.52. The content of a string
- * or a byte array is additional.
+ * The fixed number of bytes that each kind of value takes in a record of Java Aeron up to 1.52. A string or a byte
+ * array also takes the length of its content.
  */
 const CLASSIC_WIDTHS: Readonly<Record<FieldKind, number>> = {
   i8: 1,
@@ -85,7 +85,7 @@ export class ClassicText implements LineFormat {
     return word.replace(/("?)\{(\w+)(?::(\w+))?\}"?/g, (_, quote: string, name: string, form: string | undefined) => {
       const value = fieldOf(event, name);
       if (value === undefined) {
-        return '...'; // missing in a truncated record
+        return '...'; // the field is missing because the record was truncated
       }
       return quote === '' ? this.#valueText(event, value, form ?? '') : quoteString(String(value.value ?? ''));
     });

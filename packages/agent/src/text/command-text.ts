@@ -23,7 +23,7 @@ const REGISTRATION = `registrationId ${CLIENT}`;
 const READY =
   'sessionId streamId publicationLimitCounterId channelStatusCounterId correlationId registrationId logFileName';
 
-/** The fields to print for each log event, in order. An item is `field`, or `label=field` if the two differ. */
+/** The fields to print for each log event, in order. An item is `label=field`, or `field` if both are the same. */
 const LINES: Readonly<Record<string, string>> = {
   CMD_IN_ADD_PUBLICATION: `streamId ${CLIENT} channel`,
   CMD_IN_ADD_EXCLUSIVE_PUBLICATION: `streamId ${CLIENT} channel`,
@@ -75,7 +75,8 @@ export function commandText(event: string, bytes: Uint8Array, isContentShown: bo
 }
 
 /**
- * Fields of a message, without secrets and with names instead of error codes; undefined when the message is truncated.
+ * Decodes the fields of a message, omits secrets, and replaces error codes by their names. Returns undefined if the
+ * message is truncated.
  */
 export function commandFields(event: string, bytes: Uint8Array): DissectedFields | undefined {
   const layout = LOGGED_MESSAGES.get(event)?.layout;

@@ -20,8 +20,8 @@ import { formatBits, modernAddress, quoteString, TRUNCATION_MARK } from './plain
 const DATA_HEADER_LENGTH = 32;
 
 /**
- * The name of each frame type, and the fields to print, in order. An item is `field`, or `label=field` if the two
- * differ.
+ * The name of each frame type, and the fields to print, in order. An item is `label=field`, or `field` if both are the
+ * same.
  */
 const LINES: Readonly<Record<number, readonly [type: string, keys: string]>> = {
   [FrameType.DATA]: ['DATA', 'sessionId streamId termId termOffset'],

@@ -16,7 +16,7 @@ export class JsonLines implements LineFormat {
   readonly #isContentShown: boolean;
 
   /**
-   * @param clock provides the monotonic time of the events. Its offset to the wall clock is read once, here.
+   * @param clock provides the monotonic time of the events. The constructor reads its offset from the wall clock once.
    * @param isContentShown whether to include payloads, keys and labels.
    */
   constructor(clock: Clock, isContentShown: boolean) {

@@ -98,7 +98,6 @@ function nameOrValue(key: string, value: unknown): unknown {
   return names.find(([, number]) => number === value)?.[0] ?? value;
 }
 
-/** Fields of the message header. */
 function readHeaderFields(bytes: Uint8Array) {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const at = (offset: number): number => (bytes.length < HEADER_LENGTH ? 0 : view.getUint16(offset, true));

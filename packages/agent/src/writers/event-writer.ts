@@ -13,7 +13,7 @@ export interface EventWriter {
    * @param total the number of events lost since the start.
    */
   onDropped?(count: number, total: number): void;
-  /** Called after each batch. */
+  /** Called after each batch of events. */
   flush?(): void;
   /** Called after the last event. */
   close?(): void;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The writers that write no lines: one collects events, and one counts them. */
+/** In-memory event writers: one collects events, and the other counts them. */
 import type { LogEvent } from '../decode/log-event.ts';
 import type { EventWriter } from './event-writer.ts';
 
 // Keeps events in memory. A test suite can collect events during each test, and write them to a file only when the test
 // fails.
 
-/** Maximum number of events. Older ones are discarded. */
+/** Default limit on the number of collected events. Beyond it, the oldest events are discarded. */
 const DEFAULT_MAX_EVENTS = 100_000;
 
 /**
@@ -21,7 +21,7 @@ export class CollectingWriter implements EventWriter {
   #isCollecting = false;
   #missingCount = 0;
 
-  /** Keeps up to `maxEvents`. Discards the oldest tenth when there are more. */
+  /** Stores up to `maxEvents` events. When the limit is exceeded, the oldest 10 % are discarded. */
   constructor(maxEvents = DEFAULT_MAX_EVENTS) {
     this.#maxEvents = maxEvents;
   }
@@ -31,7 +31,7 @@ export class CollectingWriter implements EventWriter {
     return this.#isCollecting;
   }
 
-  /** Pauses or resumes. Events collected so far are kept. */
+  /** Pauses or resumes collecting. The events collected so far are kept. */
   set isCollecting(isCollecting: boolean) {
     this.#isCollecting = isCollecting;
   }
@@ -46,19 +46,19 @@ export class CollectingWriter implements EventWriter {
     return this.#events;
   }
 
-  /** Events that are missing, because the limit was reached or the ring buffer was full. */
+  /** Number of events that were lost, because the collection exceeded `maxEvents` or the ring buffer was full. */
   get missingCount(): number {
     return this.#missingCount;
   }
 
-  /** Starts a new collection. @param title description of the collection, for its readers. */
+  /** Starts a new collection. @param title a description, which is printed above the collected events. */
   startCollecting(title: string): void {
     this.reset();
     this.#title = title;
     this.#isCollecting = true;
   }
 
-  /** Keeps the event, while collecting. */
+  /** Stores the event if `isCollecting` is true. */
   onEvent(event: LogEvent): void {
     if (!this.#isCollecting) {
       return;
@@ -93,7 +93,7 @@ export class CountingWriter implements EventWriter {
   readonly #counts = new Map<string, number>();
   #droppedCount = 0;
 
-  /** Counts by component and name, such as `DRIVER NAK_SENT`. */
+  /** The event counts, keyed by component and event name, such as `DRIVER NAK_SENT`. */
   get counts(): Readonly<Record<string, number>> {
     return Object.fromEntries(this.#counts);
   }

@@ -16,7 +16,7 @@ const BATCH_LENGTH = 64 * 1024;
 export interface RollingFileOptions {
   readonly files: Files;
   readonly path: string;
-  /** Length in bytes at which a file is rolled. Infinity: never. */
+  /** Length in bytes at which the file is rotated. Infinity disables rotation. */
   readonly maxLength: number;
   /** The first line of each file. */
   readonly firstLine: () => string;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks the fields of a request against its layout. A flyweight writes whatever it gets, so `undefined` or `NaN` would
- * become 0, which is a valid id.
+ * Checks the fields of a request against its layout. A flyweight does not validate what it writes, so `undefined` or
+ * `NaN` would become 0, which is a valid id.
  */
 import { type ArgumentKind, checkArgument, Expect } from '@aeron/core/internal';
 
 /**
- * The highest stream position, for the maximum term length. It exceeds 2^53, but a number still holds each position
- * exactly, because positions are multiples of 32.
+ * The highest stream position, for the maximum term length. It exceeds 2^53, but a JavaScript number still represents
+ * each position exactly, because positions are multiples of 32.
  */
 export const MAX_POSITION = 2 ** 61;
 
@@ -25,13 +25,13 @@ const FIELD_KINDS = {
 
 export type FieldType = keyof typeof FIELD_KINDS;
 
-/** The fields of one request. tools/codegen writes these tables from the layouts. */
+/** The type of each field of one request. tools/codegen generates these tables from the message layouts. */
 export type FieldTypes = Readonly<Record<string, FieldType>>;
 
 /**
  * Checks each field of a request.
  *
- * @param skippedNames the fields that the client fills in, and that are therefore skipped.
+ * @param skippedNames the fields not to check, because the client library sets them.
  * @throws AeronError INVALID_ARGUMENT.
  */
 export function checkFields(types: FieldTypes, fields: object, skippedNames: readonly string[] = []): void {

@@ -20,14 +20,14 @@ export interface Flyweight {
   readonly buffer: AtomicBuffer;
   /** Offset of the message in the buffer, in bytes. */
   readonly offset: number;
-  /** Sets the location of the message. Reads and checks nothing. @param offset in bytes. */
+  /** Points the flyweight at a message, without reading or validating it. @param offset in bytes. */
   wrap(buffer: AtomicBuffer, offset: number): this;
   /**
    * Checks that the received message is long enough for all of its fields, including those of variable length. Call it
    * before reading any field of a message from another process.
    *
    * @param length of the received message in bytes.
-   * @returns the problem in Java Aeron's wording, or undefined.
+   * @returns an error message in Java Aeron's wording, or undefined if the message is valid.
    */
   validate(length: number): string | undefined;
   /** Length of the message in bytes, computed from its content. */
@@ -36,7 +36,7 @@ export interface Flyweight {
   toString(): string;
 }
 
-/** The layout of a message, as a row of a table. */
+/** Describes the layout of one message type. The tables of message types consist of these entries. */
 export interface MessageLayout<F extends Flyweight = Flyweight> {
   readonly name: string;
   /** Length of the shortest valid message in bytes. */
@@ -50,7 +50,7 @@ export interface MessageLayout<F extends Flyweight = Flyweight> {
   readonly dissect: (buffer: AtomicBuffer, offset: number, length: number) => DissectedFields;
 }
 
-/** Rounds up to a multiple of 4, where the next variable-length field starts. */
+/** Rounds a length up to a multiple of 4, the alignment of variable-length fields. */
 export function align4(length: number): number {
   return (length + 3) & ~3;
 }
@@ -61,7 +61,7 @@ export function align4(length: number): number {
  * @param start offset of the message in the buffer.
  * @param at offset of the field's length prefix in the message.
  * @param limit length of the message.
- * @returns the offset in the message, or -1 if the field does not fit.
+ * @returns the field's end offset in the message, or -1 if the field extends beyond the message.
  */
 export function varDataEnd(
   buffer: AtomicBuffer,

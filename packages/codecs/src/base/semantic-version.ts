@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Versions of files and protocols as one int32: major, minor and patch in a byte each. */
+/** Packs the version of a file format or protocol into an int32, with one byte each for major, minor and patch. */
 
 /** Packs a version into an int32. @throws RangeError unless each part is 0 to 255 and at least one is not 0. */
 export function composeVersion(major: number, minor: number, patch: number): number {

@@ -22,7 +22,7 @@ export function defaultAeronDirectory(
   return `${base}/aeron-${host.userName === '' ? 'default' : host.userName}`;
 }
 
-/** A random directory name next to the default one, for a driver that is embedded in an application. */
+/** Returns the default directory's path with a random suffix, for a driver that is embedded in an application. */
 export function randomAeronDirectory(host: Host): string {
   const hex = Array.from({ length: 4 }, () => (host.randomInt32() >>> 0).toString(16).padStart(8, '0')).join('');
   const parts = [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)];
@@ -34,11 +34,11 @@ export function cncFilePath(aeronDirectory: string): string {
   return `${aeronDirectory}/cnc.dat`;
 }
 
-/** The minimum size in bytes of a file system on which Java Aeron's default term lengths are used. */
+/** Java Aeron's default term lengths apply only if the driver's directory has at least this many bytes of space. */
 const DEFAULT_TERMS_MIN_BYTES = 2 ** 30;
 /**
- * On a small file system, the term length is the total space divided by this number. About 16 logs then fit beside the
- * CnC file.
+ * On a small file system, the term length is the total space divided by this number. That leaves room for about 16 log
+ * buffers and the CnC file.
  */
 const SPACE_TO_TERM_RATIO = 64;
 const MIN_SCALED_TERM_LENGTH = 64 * 1024;
@@ -48,7 +48,7 @@ const MIN_SCALED_TERM_LENGTH = 64 * 1024;
  * `/dev/shm` in a container.
  *
  * @param totalSpace the bytes available in the driver's directory, from `allowedSpace`.
- * @returns bytes; undefined if there is enough memory for the usual defaults.
+ * @returns the term length in bytes, or undefined if there is enough memory for the usual defaults.
  */
 export function scaledTermLength(totalSpace: number): number | undefined {
   return totalSpace >= DEFAULT_TERMS_MIN_BYTES

@@ -55,7 +55,7 @@ export class CncFile {
   readonly #start: AtomicBuffer;
 
   /**
-   * Validates the lengths, not the version. Takes ownership of `mapped`, which `close` unmaps.
+   * Validates the section lengths, but not the version. Takes ownership of `mapped`, which `close` unmaps.
    *
    * @throws AeronError CNC_CORRUPT.
    */
@@ -121,7 +121,9 @@ export class CncFile {
     this.#mapped.sync();
   }
 
-  /** Punches holes for the all-zero pages of a stopped driver's file, to free memory. Tools can still read the file. */
+  /**
+   * Frees the memory of the all-zero pages in a stopped driver's file, by making them holes. The file stays readable.
+   */
   discardEmptyPages(pageSize: number): void {
     const mapped = this.#mapped;
     const bytes = Buffer.from(mapped.memory, mapped.memoryOffset, mapped.length);
@@ -144,7 +146,9 @@ export class CncFile {
 
 export interface MapCncOptions {
   readonly access?: 'read-write' | 'read-only';
-  /** Accepts files of an older minor version. Clients can't use such a driver, but tools can read its file. */
+  /**
+   * Whether to accept a file of an older minor version. Clients can't use such a driver, but tools can read its file.
+   */
   readonly acceptOlder?: boolean;
 }
 

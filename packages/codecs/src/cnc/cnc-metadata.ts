@@ -36,19 +36,19 @@ const DEFAULT_FILE_PAGE_SIZE = 4096;
 
 /** The lengths of the buffers in the CnC file, in bytes. */
 export interface CncBufferLengths {
-  /** Ring buffer with its trailer. */
+  /** The length of the ring buffer for commands, including its trailer. */
   readonly toDriverBufferLength: number;
-  /** Broadcast buffer with its trailer. */
+  /** The length of the broadcast buffer for events, including its trailer. */
   readonly toClientsBufferLength: number;
   readonly countersMetadataBufferLength: number;
   readonly countersValuesBufferLength: number;
   readonly errorLogBufferLength: number;
 }
 
-/** The metadata without the version. */
+/** All metadata fields of a CnC file, except the version. */
 export interface CncMetadata extends CncBufferLengths {
   readonly clientLivenessTimeoutNs: number;
-  /** Epoch ms. */
+  /** When the driver started, in epoch ms. */
   readonly startTimestampMs: number;
   readonly pid: number;
   readonly filePageSize: number;
@@ -71,7 +71,7 @@ export interface CncSections {
   readonly minFileLength: number;
 }
 
-/** Loads the version with acquire ordering. 0 until the driver is ready; after that every other field is valid. */
+/** Loads the version with acquire ordering. It is 0 until the driver is ready. After that, all fields are valid. */
 export function cncVersionVolatile(buffer: AtomicBuffer): number {
   return buffer.getInt32Volatile(CNC_VERSION_OFFSET);
 }
@@ -81,7 +81,7 @@ export function signalCncReady(buffer: AtomicBuffer): void {
   buffer.putInt32Release(CNC_VERSION_OFFSET, CNC_VERSION);
 }
 
-/** Whether this version can read the file: the major versions must be equal. */
+/** Whether this release can read a CnC file of the given version. The major versions must be equal. */
 export function isCncVersionCompatible(fileVersion: number): boolean {
   return majorVersion(fileVersion) === majorVersion(CNC_VERSION);
 }
@@ -130,7 +130,7 @@ export function computeCncFileLength(lengths: CncBufferLengths, filePageSize: nu
   return Math.ceil(cncSections(lengths).minFileLength / filePageSize) * filePageSize;
 }
 
-/** Writes all fields except the version: see {@link signalCncReady}. */
+/** Writes all metadata fields except the version, which {@link signalCncReady} writes last. */
 export function writeCncMetadata(buffer: AtomicBuffer, metadata: CncMetadata): void {
   buffer.putInt32(CNC_TO_DRIVER_BUFFER_LENGTH_OFFSET, metadata.toDriverBufferLength);
   buffer.putInt32(CNC_TO_CLIENTS_BUFFER_LENGTH_OFFSET, metadata.toClientsBufferLength);

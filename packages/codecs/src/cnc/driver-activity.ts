@@ -19,12 +19,12 @@ import { cncFilePath } from './aeron-directory.ts';
 import { type CncFile, existingLength, mapCncFile, readCncCreator } from './cnc-file.ts';
 import { CNC_BLOCK_LENGTH } from './generated/cnc-metadata.ts';
 
-/** Maximum age of the heartbeat of a running driver. The default of clients, drivers and tools. */
+/** The default driver timeout of clients, drivers and tools. A driver with an older heartbeat counts as stopped. */
 export const DRIVER_TIMEOUT_MS = 10_000;
-/** Interval between two checks of the file of a driver that is starting. */
+/** The interval at which the CnC file of a starting driver is checked. */
 const POLL_INTERVAL_MS = 1;
 
-/** Correlation id for a command without a response. */
+/** The correlation id of a command that gets no response. */
 const NO_RESPONSE = -1;
 
 /** The parts of the platform that these functions need. */
@@ -39,10 +39,10 @@ export interface DriverCheckOptions {
 }
 
 /**
- * Whether a driver is running in the directory: see `isDriverRunning`. Without a CnC file there is no driver.
+ * Whether a driver is running in the directory, as decided by `isDriverRunning`. False if there is no CnC file.
  *
- * @throws AeronError DRIVER_TIMEOUT when a running process created the file and is not ready within `driverTimeoutMs`;
- * CNC_VERSION; CNC_CORRUPT; the signal's reason.
+ * @throws AeronError DRIVER_TIMEOUT if a running process created the file but has not initialised it within
+ *   `driverTimeoutMs`; CNC_VERSION; CNC_CORRUPT; the signal's reason.
  * @source aeron-client/CommonContext
  */
 export async function isDriverActive(
@@ -63,8 +63,8 @@ export async function isDriverActive(
  * Maps the CnC file of a directory. Waits while a driver is still creating the file.
  *
  * @returns the file, which the caller closes; undefined when there is no file, or the driver exited before the file was
- * ready.
- * @throws AeronError as `isDriverActive`.
+ *   ready.
+ * @throws the same errors as `isDriverActive`.
  */
 export async function mapExistingCncFile(
   platform: DriverActivityPlatform,
@@ -146,8 +146,8 @@ export function heartbeatAgeMs(heartbeatTimestampMs: number, nowMs: number): num
 }
 
 /**
- * Whether the process of a driver has exited. Also false if that is unknown: the process can be in another PID
- * namespace, and Java Aeron does not store the namespace.
+ * Whether a driver's process is known to have exited. That can't be known if the process is in another PID namespace,
+ * or if the driver is Java Aeron's, which does not store its namespace.
  */
 export function hasDriverProcessExited(
   { pid, pidNamespace }: Pick<CncFile, 'pid' | 'pidNamespace'>,
@@ -172,7 +172,7 @@ export function isDriverRunning(
  * Asks the driver in a directory to shut down. The driver's termination validator accepts or rejects the request. The
  * driver sends no response.
  *
- * @param token passed to the validator.
+ * @param token the token that the termination validator checks.
  * @returns false when there is no CnC file, or the driver's command buffer is full.
  * @throws AeronError CNC_VERSION; CNC_CORRUPT.
  * @source aeron-client/CommonContext

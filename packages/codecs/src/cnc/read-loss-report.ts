@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads a loss report, even while a driver writes to it. Validates all lengths: an entry that does not fit ends the
- * report.
+ * Reads a loss report, even while a driver writes to it. All lengths are validated, and reading stops at an entry that
+ * extends past the end of the file.
  *
  * @source aeron-driver/LossReportReader
  */
@@ -27,7 +27,7 @@ export interface StreamLoss {
   readonly source: string;
 }
 
-/** Returns the losses of all streams, in the order of each stream's first loss. @param report the whole file. */
+/** Returns the losses of all streams, in the order of each stream's first loss. @param report the file's content. */
 export function readLossReport(report: AtomicBuffer): StreamLoss[] {
   const losses: StreamLoss[] = [];
   const entry = new LossReportEntryFlyweight();

@@ -24,7 +24,9 @@ export interface CommandRow {
   readonly id: number;
   readonly name: string;
   readonly layout: MessageLayout;
-  /** The event that confirms the command. `none` if the command has no response. A rejection is always an ON_ERROR. */
+  /**
+   * The event that the driver sends on success; `none` if there is no response. On failure it always sends ON_ERROR.
+   */
   readonly reply: EventName | 'none';
 }
 
@@ -117,5 +119,5 @@ export function renumberedCommandsProblem({ controlProtocol, aeron }: DriverVers
   return withFields`requires driver version ${formatVersion(COMMANDS_RENUMBERED)} or later: driver=${formatVersion(aeron)}`;
 }
 
-/** Means "none" in place of an id, a position or a tag. */
+/** The value that means "none" for an id, a position or a tag. */
 export const NULL_VALUE = -1;

@@ -6,7 +6,7 @@ import { widenStrings } from '@aeron/core/internal';
 /** An error code. */
 export interface ErrorCodeRow {
   readonly value: number;
-  /** When the code is sent. */
+  /** Describes the situation in which the code is sent. */
   readonly doc: string;
 }
 
@@ -22,7 +22,7 @@ export const ERROR_CODE_ROWS = /* @__PURE__ */ widenStrings({
     value: 1,
     doc: 'The channel is malformed, or its parameters conflict with each other, with another channel, or with a limit.',
   },
-  UNKNOWN_SUBSCRIPTION: { value: 2, doc: 'No matching subscription has this registration id.' },
+  UNKNOWN_SUBSCRIPTION: { value: 2, doc: 'No subscription that the command can apply to has this registration id.' },
   UNKNOWN_PUBLICATION: { value: 3, doc: 'No publication has this registration id.' },
   CHANNEL_ENDPOINT_ERROR: {
     value: 4,
@@ -34,7 +34,10 @@ export const ERROR_CODE_ROWS = /* @__PURE__ */ widenStrings({
     doc: 'The driver does not recognise the command. The client may be newer than the driver.',
   },
   MALFORMED_COMMAND: { value: 7, doc: 'A command is too short or contains an invalid length.' },
-  NOT_SUPPORTED: { value: 8, doc: 'The driver does not support the request. Only the Java and C drivers may send it.' },
+  NOT_SUPPORTED: {
+    value: 8,
+    doc: 'The driver does not support the request. Only the Java and C drivers may send this code.',
+  },
   UNKNOWN_HOST: {
     value: 9,
     doc: "A host name cannot be resolved. This implementation's driver sends INVALID_CHANNEL instead.",
@@ -45,7 +48,7 @@ export const ERROR_CODE_ROWS = /* @__PURE__ */ widenStrings({
   },
   GENERIC_ERROR: {
     value: 11,
-    doc: 'Any other error. The message describes it, for example EADDRINUSE with the channel.',
+    doc: 'Any other error. The error message gives the details, for example EADDRINUSE and the affected channel.',
   },
   STORAGE_SPACE: {
     value: 12,

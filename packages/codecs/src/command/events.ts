@@ -54,7 +54,7 @@ export function eventById(id: number): Rows | undefined {
   return BY_ID.get(id);
 }
 
-// Flyweights for the events from the driver to its clients, derived from their table.
+// One flyweight for each event from the driver to its clients, by event name.
 
 export type EventFlyweights = {
   readonly [Row in (typeof EVENTS)[number] as Row['name']]: InstanceType<Row['layout']['Flyweight']>;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Events of the archive and of its clients. Retired ids: 1 (since 1.53). @source aeron-archive/ArchiveEventCode */
+/**
+ * Events of the archive and of its clients. The id 1 is no longer used (since Aeron 1.53). @source
+ * aeron-archive/ArchiveEventCode
+ */
 import { EventTypeCode, event, eventTable } from './event-table.ts';
 
 const MESSAGE = { buffer: 'sbe' } as const;
@@ -44,9 +47,9 @@ export const archiveEvents = eventTable(
     CMD_IN_PURGE_SEGMENTS: request(24, 'purge segments'),
     CMD_IN_ATTACH_SEGMENTS: request(25, 'attach segments'),
     CMD_IN_MIGRATE_SEGMENTS: request(26, 'migrate segments'),
-    CMD_IN_AUTH_CONNECT: request(27, 'connect, with credentials, which are redacted'),
+    CMD_IN_AUTH_CONNECT: request(27, 'connect with credentials (the event log redacts them)'),
     CMD_IN_KEEP_ALIVE: request(28, 'keep its session alive'),
-    CMD_IN_TAGGED_REPLICATE: request(29, 'replicate with tags'),
+    CMD_IN_TAGGED_REPLICATE: request(29, 'replicate a recording, using channel and subscription tags'),
     CMD_OUT_RESPONSE: message(30, 'response to a client'),
     CMD_IN_START_RECORDING2: request(31, 'start recording'),
     CMD_IN_EXTEND_RECORDING2: request(32, 'extend a recording'),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The events of all components, and look-up by type id. */
+/** Lists the events of all components, and looks them up by type id. */
 import { archiveEvents } from './archive-events.ts';
 import { clusterEvents } from './cluster-events.ts';
 import { driverEvents } from './driver-events.ts';
@@ -36,8 +36,8 @@ export class EventCatalogue {
   }
 
   /**
-   * Looks up an event by a record's type id: type code in the high half, event id in the low half. Undefined if no
-   * table has it.
+   * Looks up an event by a record's type id. The upper 16 bits of that id are the component's type code, and the lower
+   * 16 bits are the event id. Returns undefined for an unknown event.
    */
   find(typeId: number): EventDefinition | undefined {
     return this.#byTypeId.get((typeCodeOf(typeId) << 16) | eventIdOf(typeId));

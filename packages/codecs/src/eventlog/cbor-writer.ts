@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Encodes an event in CBOR, like Java Aeron since 1.53: an array of time, type id, name, a map of the fields with
- * indefinite length, and a flag for missing fields. Numbers have their shortest form.
+ * Encodes an event in CBOR, as Java Aeron has done since 1.53. A record is an array of five items: the time, the type
+ * id, the name, an indefinite-length map of the fields, and a flag that shows whether fields were truncated or omitted.
+ * Numbers use their shortest encoding.
  *
  * The length of a record is limited. A field that does not fit is truncated if its table row allows it. Otherwise that
  * field and all later fields are omitted. The writer never throws because of a value.
@@ -44,7 +45,7 @@ const BYTE_TAGS: Partial<Record<FieldKind, number>> = {
 
 export class CborWriter {
   readonly buffer = AtomicBuffer.allocate(MAX_EVENT_RECORD_LENGTH);
-  /** Offset and length of the last message field in `buffer`, in bytes. */
+  /** The offset and length in `buffer` of the last field that contains an encoded message, in bytes. */
   messageOffset = 0;
   messageLength = 0;
   #position = 0;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Events of cluster members and backups. Retired ids: 13, 15. @source aeron-cluster/ClusterEventCode */
+/**
+ * Events of cluster members and backups. The ids 13 and 15 are no longer used. @source aeron-cluster/ClusterEventCode
+ */
 import { EventTypeCode, event, eventTable } from './event-table.ts';
 
 const STATES = { memberId: 'i32', oldState: 'enum', newState: 'enum' } as const;
@@ -60,7 +62,7 @@ export const clusterEvents = eventTable(
     ROLE_CHANGE: event(4, 'a member changes role', { ...STATES, reason: 'text' }, STATES_FORM),
     CANVASS_POSITION: event(
       5,
-      'a member sends its position before an election',
+      'a member sends its log position before an election',
       {
         memberId: 'i32',
         logLeadershipTermId: 'i64',
@@ -186,7 +188,7 @@ export const clusterEvents = eventTable(
     CLUSTER_BACKUP_STATE_CHANGE: event(16, 'a backup changes state', { ...STATES, reason: 'text' }, STATES_FORM),
     TERMINATION_POSITION: event(
       17,
-      'the cluster will terminate at a position',
+      'a member learns the log position at which the cluster will terminate',
       { memberId: 'i32', logLeadershipTermId: 'i64', logPosition: 'i64' },
       { body: 'logLeadershipTermId logPosition memberId', text: 'memberId logLeadershipTermId logPosition' },
     ),
@@ -201,7 +203,7 @@ export const clusterEvents = eventTable(
     ),
     SERVICE_ACK: event(
       19,
-      'a service acknowledges a position',
+      'a service acknowledges a log position',
       {
         memberId: 'i32',
         logPosition: 'i64',
@@ -279,7 +281,7 @@ export const clusterEvents = eventTable(
     ),
     CLUSTER_SESSION_STATE_CHANGE: event(
       24,
-      'a control session changes state',
+      'a client session changes state',
       { memberId: 'i32', sessionId: 'i64', action: 'enum', oldState: 'enum', newState: 'enum', reason: 'text' },
       {
         body: 'sessionId memberId action oldState>newState reason',

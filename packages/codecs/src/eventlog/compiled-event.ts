@@ -9,7 +9,7 @@ const ONE_BYTE_LENGTH = 24;
 export interface CompiledField {
   readonly name: string;
   readonly kind: FieldKind;
-  /** The name, encoded in CBOR. */
+  /** The field's name, encoded in CBOR. */
   readonly key: Uint8Array;
   readonly mayTruncate: boolean;
 }
@@ -26,7 +26,7 @@ export type ClassicPart =
 export interface CompiledEvent {
   readonly name: string;
   readonly typeId: number;
-  /** The name, encoded in CBOR. */
+  /** The event's name, encoded in CBOR. */
   readonly nameText: Uint8Array;
   readonly fields: readonly CompiledField[];
 }
@@ -45,7 +45,7 @@ export function compileEvent(table: EventTable, name: string, row: LogEventRow):
   };
 }
 
-/** Parses the legacy record layout of an event. @throws RangeError if it names an unknown field. */
+/** Parses an event's record layout for Java Aeron up to 1.52. @throws RangeError if it names an unknown field. */
 export function classicParts(row: LogEventRow): readonly ClassicPart[] {
   const kindOf = (field: string): FieldKind => {
     const kind = row.fields[field];

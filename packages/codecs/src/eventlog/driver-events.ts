@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Events of the media driver. Retired ids: 9, 10, 11, 18 to 22, 27 to 29. @source aeron-driver/DriverEventCode */
+/**
+ * Events of the media driver. The ids 9 to 11, 18 to 22 and 27 to 29 are no longer used. @source
+ * aeron-driver/DriverEventCode
+ */
 import { EventTypeCode, event, eventTable } from './event-table.ts';
 
 const COMMAND = { buffer: 'command' } as const;
@@ -77,7 +80,10 @@ export const driverEvents = eventTable(
     CMD_IN_CLIENT_CLOSE: command(40, 'a client closes'),
     CMD_IN_ADD_RCV_DESTINATION: command(41, 'a client adds a destination to a subscription'),
     CMD_IN_REMOVE_RCV_DESTINATION: command(42, 'a client removes a destination of a subscription'),
-    CMD_OUT_ON_CLIENT_TIMEOUT: command(43, 'notification to a client: the driver timed it out'),
+    CMD_OUT_ON_CLIENT_TIMEOUT: command(
+      43,
+      'notification to a client: its keepalive timed out, so the driver closed it',
+    ),
     CMD_IN_TERMINATE_DRIVER: command(44, 'a client asks the driver to shut down; its token is redacted'),
     UNTETHERED_SUBSCRIPTION_STATE_CHANGE: event(
       45,
@@ -104,7 +110,7 @@ export const driverEvents = eventTable(
     TEXT_DATA: event(51, 'text from an embedding application; drivers never log it', VALUE, VALUE_FORM),
     NAME_RESOLUTION_LOOKUP: event(
       52,
-      'the name resolver looked up a name, before resolving it to an address',
+      'the name resolver translated a name into the name that it then resolves to an address',
       { resolverName: 'text', durationNs: 'i64', name: 'text', isReLookup: 'bool', resolvedName: 'text' },
       {
         body: 'isReLookup durationNs resolverName name resolvedName',

@@ -57,7 +57,7 @@ const DirectoryState = { FREE: 0, TAKEN: 1, OPEN: 2 } as const;
 /** Options for the format and content of records. */
 export const EventFlag = { RENDER_DATA: 1, THROW_EXCEPTIONS: 4 } as const;
 
-/** One bit for each event id of a component. */
+/** A bit set with one bit for each event id of a component. A set bit means that the event is enabled. */
 export type EventMask = readonly number[];
 
 export const NO_EVENTS: EventMask = Object.freeze(Array.from({ length: MASK_WORDS }, () => 0));
@@ -76,7 +76,7 @@ export function hasEvent(mask: EventMask, id: number): boolean {
 
 /** The directory of a driver in this process. */
 export interface EventDirectory {
-  /** Unique for each driver, even if a later driver uses the same directory. */
+  /** An id that is unique for each driver, even if a later driver uses the same directory. */
   readonly id: number;
   readonly path: string;
 }
@@ -86,7 +86,9 @@ export class EventMemory {
   readonly ring: ManyToOneRingBuffer;
   readonly #words: AtomicBuffer;
 
-  /** Creates memory without enabled events. @param ringLength length of the ring buffer in bytes, a power of two. */
+  /**
+   * Creates the shared memory, with all events disabled. @param ringLength the ring's size in bytes, a power of two.
+   */
   static create(ringLength: number): EventMemory {
     const shared = new SharedArrayBuffer(RING_OFFSET + ringLength + RING_BUFFER_TRAILER_LENGTH);
     const words = new AtomicBuffer(shared, 0, RING_OFFSET);
@@ -95,7 +97,7 @@ export class EventMemory {
     return new EventMemory(shared);
   }
 
-  /** @throws AeronError INVALID_ARGUMENT for memory of another version. */
+  /** @throws AeronError INVALID_ARGUMENT if the memory has another layout version. */
   constructor(shared: SharedArrayBuffer) {
     const words = new AtomicBuffer(shared, 0, Math.min(RING_OFFSET, shared.byteLength));
     const magic = words.capacity === RING_OFFSET ? words.getInt32Volatile(MAGIC_OFFSET) : 0;
@@ -203,7 +205,7 @@ export class EventMemory {
     return directories;
   }
 
-  /** Wakes up the reader. */
+  /** Wakes up the thread that reads the event records. */
   wake(): void {
     this.#words.getAndAddInt32(WAKE_OFFSET, 1);
     Atomics.notify(this.#words.int32, WAKE_OFFSET >> 2);
@@ -222,7 +224,7 @@ export class EventMemory {
     Atomics.wait(this.#words.int32, WAKE_OFFSET >> 2, wakeCount, timeoutMs);
   }
 
-  /** Whether the reader must write the remaining records and stop. */
+  /** Whether the reader thread was asked to write out the remaining records and stop. */
   get isStopping(): boolean {
     return this.#words.getInt32Volatile(STOP_OFFSET) !== 0;
   }
@@ -233,9 +235,9 @@ export class EventMemory {
   }
 
   /**
-   * Makes the reader write the remaining records and stop. Blocks until the reader has stopped.
+   * Asks the reader thread to write out the remaining records and stop. Blocks until it has stopped.
    *
-   * @returns false after the timeout.
+   * @returns false if the timeout expired first.
    */
   stopReader(timeoutMs: number): boolean {
     this.#words.putInt32Release(STOP_OFFSET, 1);

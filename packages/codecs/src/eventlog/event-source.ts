@@ -21,7 +21,7 @@ import { redactCredentials, redactFrameSecrets } from './secrets.ts';
 
 type EventFlags<R> = { readonly [K in keyof R]: boolean };
 
-/** A message inside of a buffer. */
+/** The location of an encoded message in a buffer. */
 interface MessageRange {
   readonly buffer: AtomicBuffer;
   readonly offset: number;
@@ -80,12 +80,12 @@ export class EventSource<R extends EventRows> {
     this.#write(name, values as Readonly<Record<string, unknown>>, undefined);
   }
 
-  /** Logs an event whose only field is a message. */
+  /** Logs an event whose only field is an encoded message, which is copied from `buffer`. */
   logMessage(name: keyof R & string, buffer: AtomicBuffer, offset: number, length: number): void {
     this.#write(name, NO_VALUES, { buffer, offset, length });
   }
 
-  /** Logs a datagram. Only the headers of data frames are kept, unless the option RENDER_DATA is set. */
+  /** Logs a datagram. For a data frame, only the header is logged, unless the option RENDER_DATA is set. */
   logFrame(
     name: keyof R & string,
     dstAddress: string,

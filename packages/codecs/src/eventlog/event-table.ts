@@ -9,8 +9,8 @@
 /**
  * The type of a field.
  *
- * `i8`, `i32` and `i64` are encoded alike in CBOR. Their size matters only for text lines in the format of Java Aeron
- * up to 1.52, which show the length of a record.
+ * `i8`, `i32` and `i64` are encoded alike in CBOR. Their size matters only for the text format of Java Aeron up to
+ * 1.52, in which each line shows the length of the record.
  *
  * `frame`, `command` and `sbe` are complete messages: a UDP frame, a message between client and driver, and an SBE
  * message.
@@ -51,12 +51,15 @@ export interface EventFields {
 /** The format of an event in releases of Java Aeron up to 1.52. */
 export interface ClassicForm {
   /**
-   * The fields in the order of the record. Each is written as `name`, as `from>to` for a state transition in one
-   * string, or as `address:port` for a socket address. The length at the start of the text line is computed from this
-   * list.
+   * The record's fields, in order and separated by spaces. Each is written as `name`, as `from>to` for a state
+   * transition that is stored in one string, or as `address:port` for a socket address. The record length that starts
+   * each text line is computed from this list.
    */
   readonly body: string;
-  /** The text line. A field name becomes `name=value`, and `{field}` only its value. All other text is copied. */
+  /**
+   * The template of the text line. A field name prints as `name=value`, and `{field}` as the value. Other text is
+   * literal.
+   */
   readonly text: string;
 }
 
@@ -80,17 +83,17 @@ export interface EventRows {
 export interface EventTable<R extends EventRows = EventRows> {
   /** Name of the component in the log, such as `DRIVER`. */
   readonly context: string;
-  /** High half of the type id of its records. */
+  /** The high 16 bits of the type id of this component's event records. */
   readonly typeCode: number;
   /**
-   * Property that enables events, such as `aeron.event.log`. The same property with the suffix `.disable` disables
+   * The property that enables events, such as `aeron.event.log`. The same name with `.disable` appended disables
    * events.
    */
   readonly property: string;
   readonly rows: R;
   /** Named groups of events that the setting accepts in addition to `all`. */
   readonly groups: Readonly<Record<string, (name: string, row: LogEventRow) => boolean>>;
-  /** Former event names that are still accepted. */
+  /** Maps former event names, which the setting still accepts, to the current names. */
   readonly formerNames: Readonly<Record<string, string>>;
 }
 
@@ -100,10 +103,10 @@ export type EventValues<R> =
     ? { readonly [K in keyof F]: F[K] extends FieldKind ? FieldValues[F[K]] : never }
     : never;
 
-/** Type codes of Aeron. STANDBY and SEQUENCER belong to other products. */
+/** Aeron's type code for each component. STANDBY and SEQUENCER are for products that this project does not include. */
 export const EventTypeCode = { DRIVER: 0, ARCHIVE: 1, CLUSTER: 2, STANDBY: 3, SEQUENCER: 4 } as const;
 
-/** Limits for event tables: type ids in a ring buffer are positive, and an event mask has 128 bits. */
+/** The type code is limited so that ring buffer type ids stay positive. The id must fit in the 128-bit event mask. */
 const MAX_EVENT_TYPE_CODE = 0x7fff;
 export const MAX_EVENT_ID = 127;
 
@@ -153,7 +156,7 @@ export function eventTable<const R extends EventRows>(
   return Object.freeze({ ...info, rows: Object.freeze(rows), groups, formerNames });
 }
 
-/** The type id of an event's records in the ring. */
+/** Returns the ring buffer type id for an event's records. */
 export function eventTypeId(typeCode: number, id: number): number {
   return (typeCode << 16) | (id & 0xffff);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Connects a component to the event log. A process that has loaded `@aeron/agent` provides shared memory for events,
- * which all its threads can find. In any other process, all events stay off.
+ * which all its threads can find. Without `@aeron/agent`, no events are logged.
  */
 import { environmentNameOf, type Platform, type SettingsSources, selectsEvents } from '@aeron/core/internal';
 import { EVENT_MEMORY_NAME, EventMemory } from './event-memory.ts';
@@ -9,7 +9,7 @@ import { EventSource } from './event-source.ts';
 import type { EventRows, EventTable } from './event-table.ts';
 
 /**
- * Returns the event memory of this process, if it has any.
+ * Returns this process's shared memory for the event log, if it exists.
  *
  * @throws AeronError INVALID_ARGUMENT if another version of `@aeron/agent` created the memory.
  */
@@ -19,7 +19,7 @@ function findEventMemory({ host }: Pick<Platform, 'host'>): EventMemory | undefi
 }
 
 /**
- * Returns the event source with which the agents of this thread log the events of a table.
+ * Returns the `EventSource` through which this thread logs the events in `table`.
  *
  * @throws AeronError INVALID_ARGUMENT if another version of `@aeron/agent` created the memory.
  */

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The messages between clients and driver for which there is a log event. As in Java Aeron, newer messages have no log
- * event.
- */
+/** The client-driver messages that have a log event. As in Java Aeron, the more recent message types have none. */
 import { COMMANDS, type CommandRow } from '../command/commands.ts';
 import { EVENTS, type EventRow } from '../command/events.ts';
 import { driverEvents } from './driver-events.ts';
@@ -16,7 +13,7 @@ export const LOGGED_MESSAGES: ReadonlyMap<string, CommandRow | EventRow> = new M
   }),
 );
 
-/** CMD_IN_X logs the command X. CMD_OUT_X and CMD_OUT_ON_X log the event ON_X. */
+/** The log event CMD_IN_X logs the command X. CMD_OUT_X and CMD_OUT_ON_X log the driver's message ON_X. */
 function messageName(event: string): string {
   return event === 'CMD_IN_KEEPALIVE_CLIENT'
     ? 'CLIENT_KEEPALIVE'

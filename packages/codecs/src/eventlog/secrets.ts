@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps credentials and tokens out of the event log, by overwriting them with zeros in the record. Schema id and
- * template id of an SBE message determine which field contains them. If a message can't be parsed, everything up to its
- * end is overwritten. Later fragments of a message are always overwritten, because they have no SBE header.
+ * Keeps credentials and tokens out of the event log, by overwriting them with zeros in the event record. The schema id
+ * and template id of an SBE message determine which field contains them. If a message can't be parsed, the rest of it
+ * is overwritten. All fragments after the first are always overwritten, because they have no SBE header.
  */
 
 import type { AtomicBuffer } from '@aeron/core/internal';
@@ -15,7 +15,7 @@ import {
 } from '../protocol/generated/index.ts';
 
 const SBE_HEADER_LENGTH = 8;
-/** The bytes before a field of variable length, which hold its length. */
+/** The size in bytes of the length prefix of a variable-length field. */
 const LENGTH_PREFIX = 4;
 const BEGIN_FLAG = 0x80;
 const ALL_VAR_DATA = -1;
@@ -35,7 +35,8 @@ const CREDENTIALS: ReadonlyMap<number, number> = new Map(
     { schema: CLUSTER_SCHEMA, template: 8, field: 0 }, // ChallengeResponse
     { schema: CLUSTER_SCHEMA, template: 77, field: 1 }, // BackupQuery
     { schema: CLUSTER_SCHEMA, template: 79, field: 1 }, // HeartbeatRequest
-    { schema: CLUSTER_SCHEMA, template: 81, field: ALL_VAR_DATA }, // StandbySnapshot, after a group
+    // StandbySnapshot, whose variable-length fields follow a repeating group
+    { schema: CLUSTER_SCHEMA, template: 81, field: ALL_VAR_DATA },
   ].map(({ schema, template, field }) => [schemaTemplateKey(schema, template), field]),
 );
 
@@ -43,7 +44,7 @@ function schemaTemplateKey(schema: number, template: number): number {
   return schema * 0x1_0000 + template;
 }
 
-/** Overwrites the credentials of an SBE message. @param length of the available part, in bytes. */
+/** Overwrites the credentials of an SBE message. @param length how many bytes of the message are in `buffer`. */
 export function redactCredentials(buffer: AtomicBuffer, offset: number, length: number): void {
   if (length < SBE_HEADER_LENGTH) {
     return;
@@ -56,7 +57,7 @@ export function redactCredentials(buffer: AtomicBuffer, offset: number, length: 
   let at = offset + SBE_HEADER_LENGTH + buffer.getUint16(offset);
   for (let index = 0; field !== ALL_VAR_DATA; index++) {
     if (at + LENGTH_PREFIX > end) {
-      return; // the field is missing, or not part of the record
+      return; // the field is missing, or was truncated from the event record
     }
     const valueAt = at + LENGTH_PREFIX;
     const valueEnd = valueAt + buffer.view.getUint32(at, true);

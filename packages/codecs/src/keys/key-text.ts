@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The formats of the key file and the peers file. Pure functions. No message quotes a file's content, because the
- * content could be a private key.
+ * The formats of the key file and the peers file. The functions do no I/O. Error messages never quote a file's content,
+ * because it could be a private key.
  *
- *     key file      aeron-private-key:<base64> [cluster=<name>]
- *     peers file    <member|replica|client> <base64 of the public key> <name> [cluster=<name>] [<address> …]  # comment
+ * key file aeron-private-key:<base64> [cluster=<name>] peers file <member|replica|client> <base64 of the public key>
+ * <name> [cluster=<name>] [<address> …] # comment
  */
 import { type Cryptography, checkFormatVersion, FORMATS, parseFormatVersion } from '@aeron/core/internal';
 import { KEY_ROLES, type KeyRole } from '../logbuffer/identity.ts';
@@ -74,12 +74,12 @@ export function describePeer(crypto: Cryptography, entry: PeerEntry): string {
   return formatPeer({ ...entry, key: fingerprintOf(crypto, decodeKey(entry.key)) });
 }
 
-/** Formats a cluster name for a message. */
+/** Formats a cluster name for an error or log message. */
 export function describeCluster(cluster: string): string {
   return cluster || '(unnamed)';
 }
 
-/** Returns the distinct clusters of these keys. */
+/** Returns the distinct cluster names of these peers. */
 export function distinctClusters(peers: readonly PeerEntry[]): string[] {
   return [...new Set(peers.map(({ cluster }) => cluster))];
 }
@@ -126,14 +126,14 @@ export function parsePeer(line: string): PeerEntry | string | undefined {
     return 'the second field must be a public key, as printed by `aeron-key show`';
   }
   if (!NAME_PATTERN.test(name) || parseIpAddress(name) !== undefined) {
-    return 'the third field must be a name of 1 to 40 letters, digits and . _ @ -';
+    return 'the third field must be a name of 1 to 40 characters (letters, digits and . _ @ -)';
   }
   const cluster = rest[0]?.startsWith(CLUSTER_PREFIX) ? parseCluster(rest[0]) : '';
   if (cluster === undefined) {
-    return 'the cluster name must have 1 to 40 letters, digits and . _ @ -';
+    return 'the cluster name must have 1 to 40 characters (letters, digits and . _ @ -)';
   }
   const addresses = rest.slice(cluster === '' ? 0 : 1);
   return addresses.every((address) => parseIpAddress(address) !== undefined)
     ? { role, key, name, cluster, addresses }
-    : 'the fields after the name must be cluster=NAME, and then numeric IP addresses without a port';
+    : 'the fields after the name must be an optional cluster=NAME, and then numeric IP addresses without a port';
 }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The parts of the token format that `aeron-key token` and the gateway share. The `kid` of such a token is the public
- * key. See ADR 283.
+ * The parts of the JWT format that `aeron-key token` and the gateway share. A token's key id (`kid`) is the public key.
+ * See ADR 283.
  */
 
-/** The `typ` in the header of the token. */
+/** The value of `typ` in the token's JWT header. */
 export const KEY_TOKEN_TYPE = 'aeron-key+jwt';
 
-/** Returns the `aud` of the tokens for a cluster. */
+/** Returns the JWT audience (`aud`) of the tokens for a cluster. */
 export function audienceOf(cluster: string): string {
   return cluster === '' ? 'aeron' : `aeron:${cluster}`;
 }

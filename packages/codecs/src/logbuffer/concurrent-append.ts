@@ -40,7 +40,7 @@ const TAILS_WORD = LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET >> 2;
  * Finds the offset of the next message, and stores the active term and `tailOffset` in the fields of `log`.
  *
  * The loads need not be atomic, because only the later atomic addition claims space. At worst, a stale value costs an
- * ADMIN_ACTION, or lets a message pass that was within the publisher limit a moment ago.
+ * ADMIN_ACTION, or admits a message based on a slightly outdated check of the publisher limit.
  *
  * @returns 0, or ADMIN_ACTION while the log changes to the next term.
  */
@@ -61,7 +61,7 @@ export function seekTail(log: PublicationLog): number {
   return 0;
 }
 
-/** Stream position of the tail that `seekTail` found. The caller compares it with the publisher limit. */
+/** Returns the stream position of the tail that `seekTail` found. The caller compares it with the publisher limit. */
 export function tailPosition(log: PublicationLog): number {
   return ((log.termId - log.initialTermId) | 0) * log.termLength + log.tailOffset;
 }
@@ -116,7 +116,7 @@ export function handleEndOfTerm(log: PublicationLog, low: number, termId: number
  *
  * @param supplier returns the reserved value of each frame.
  * @returns APPENDED, or a negative result.
- * @throws AeronError INVALID_ARGUMENT; then nothing was claimed.
+ * @throws AeronError INVALID_ARGUMENT, before any space is claimed.
  */
 export function tryAppendMessage(
   log: PublicationLog,
@@ -137,7 +137,7 @@ export function tryAppendMessage(
 }
 
 /**
- * Like `tryAppendMessage`, for a message in parts.
+ * Like `tryAppendMessage`, for a message that consists of several buffer ranges.
  *
  * @param length total length of the parts, from `checkedPartsLength`.
  */

@@ -3,8 +3,8 @@
  * Appends to a log with a single writer. The writer keeps its state in the log object (`termId`, `termOffset`,
  * `termBeginPosition`), and publishes the tail for observers.
  *
- * On success each function returns the stream position after the appended data, or APPENDED if its name starts with
- * `try`. When the term is full, the function pads the rest of the term, rotates the log, and returns ADMIN_ACTION or
+ * On success, the `try…` functions return APPENDED, and the others return the stream position after the appended data.
+ * When the term is full, the function pads the rest of the term, rotates the log, and returns ADMIN_ACTION or
  * MAX_POSITION_EXCEEDED.
  *
  * @hot
@@ -60,7 +60,7 @@ export function exclusivePosition(log: PublicationLog): number {
 }
 
 /**
- * Claims `alignedLength` bytes of the term. `frameOffset` of the log is the start of the claim.
+ * Claims `alignedLength` bytes of the term, and sets `log.frameOffset` to the start of the claim.
  *
  * The tail is published before the bytes are written, so that the driver can repair the log if the writer dies. Storing
  * the low word is enough, because the high word is constant within a term.
@@ -106,7 +106,7 @@ function rotateExclusive(log: PublicationLog): void {
   log.termId = nextTermId;
   log.termOffset = 0;
   log.termBeginPosition += log.termLength;
-  closeWindow(log); // the cached window is valid only for the previous term
+  closeWindow(log); // the cached append window applies only to the previous term
   rotateLogExclusive(log.metadata, nextTermCount, nextTermId);
 }
 
@@ -114,7 +114,7 @@ function rotateExclusive(log: PublicationLog): void {
  * Appends one message of `length` bytes.
  *
  * @returns APPENDED, or a negative result.
- * @throws AeronError INVALID_ARGUMENT; then nothing was claimed.
+ * @throws AeronError INVALID_ARGUMENT, before any space is claimed.
  */
 export function tryAppendMessageExclusive(
   log: PublicationLog,
@@ -134,7 +134,9 @@ export function tryAppendMessageExclusive(
   return result;
 }
 
-/** Like `tryAppendMessageExclusive`, for a message in parts. @param length total length, from `checkedPartsLength`. */
+/**
+ * Like `tryAppendMessageExclusive`, for a multi-part message. @param length total length, from `checkedPartsLength`.
+ */
 export function tryAppendPartsExclusive(
   log: PublicationLog,
   parts: readonly MessagePart[],
@@ -188,8 +190,8 @@ export function prepareBlockExclusive(log: PublicationLog): void {
 /**
  * Appends a block of complete frames with their headers. Call `prepareBlockExclusive` first.
  *
- * @throws AeronError INVALID_ARGUMENT when the block does not fit into the rest of the term, does not consist of whole
- * frames, or does not continue the stream at this position.
+ * @throws AeronError INVALID_ARGUMENT when the block does not fit into the rest of the term, does not consist of
+ *   complete frames, or has a first header that does not match the stream's current position.
  */
 export function appendBlockExclusive(
   log: PublicationLog,

@@ -26,14 +26,14 @@ export const FRAME_ALIGNMENT = 32;
 /** Maximum message length for any term length, in bytes. */
 const MAX_MESSAGE_LENGTH = 16 * 1024 * 1024;
 
-/** Both fragment flags: the message consists of one frame. */
+/** The begin and end flags together, which mark a message that consists of one frame. */
 export const UNFRAGMENTED: number = DATA_HEADER_BEGIN_FLAG | DATA_HEADER_END_FLAG;
 
 /** The frame type of padding. A term holds only padding and data frames. */
 export const PADDING_FRAME_TYPE = FrameType.PAD;
 export const DATA_FRAME_TYPE = FrameType.DATA;
 
-/** `length` rounded up to where the next frame starts. */
+/** Rounds `length` up to a multiple of `FRAME_ALIGNMENT`. */
 export function alignFrame(length: number): number {
   // Literals need less bytecode than named constants, which helps this function fit V8's inlining budget.
   return (length + 31) & ~31;
@@ -45,8 +45,8 @@ export function computeMaxMessageLength(termLength: number): number {
 }
 
 /**
- * The maximum distance behind the sender position from which data can be resent, in bytes. It is the largest receiver
- * window, plus the padding that may extend beyond that window.
+ * How many bytes behind the sender position data can still be retransmitted. It is the largest receiver window, plus
+ * the padding that may extend beyond that window.
  */
 export function resendWindowLength(termLength: number): number {
   return (termLength >> 1) + computeMaxMessageLength(termLength);

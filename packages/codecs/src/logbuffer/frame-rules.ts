@@ -97,7 +97,7 @@ function isTermOffsetValid(termOffset: number, termLength: number): boolean {
   return termOffset >= 0 && termOffset < termLength && (termOffset & FRAME_ALIGNMENT_MASK) === 0;
 }
 
-// The minimum length reported for an unsupported frame type. No datagram is this long, so the frame is rejected.
+// The minimum length for an unsupported frame type. No datagram is this long, so such frames are rejected.
 
 const UNSUPPORTED_LENGTH = 0x7fffffff;
 
@@ -118,16 +118,16 @@ export function isFrameValid(buffer: AtomicBuffer, offset: number, length: numbe
   }
   const type = buffer.view.getUint16(offset + FRAME_HEADER_TYPE_OFFSET, true);
   if (type === FrameType.DATA || type === FrameType.PAD) {
-    // Check the length of the datagram, not the frame length. A heartbeat has the frame length 0, and a padding frame
-    // is longer than its datagram.
+    // Check the length of the datagram, not the frame length. A heartbeat's frame length is 0, and a padding frame's
+    // length exceeds that of its datagram.
     return length >= DATA_HEADER_BLOCK_LENGTH && (length & FRAME_ALIGNMENT_MASK) === 0;
   }
   return length >= minimumFrameLength(type) && frameLength <= length;
 }
 
 /**
- * Returns the minimum length of a frame of this type, in bytes. For a type that is not processed, the result is larger
- * than any datagram.
+ * Returns the minimum length of a frame of this type, in bytes. For an unsupported type, the result is larger than any
+ * datagram.
  */
 function minimumFrameLength(type: number): number {
   switch (type) {

@@ -103,7 +103,7 @@ function writeFragments(
 }
 
 /**
- * Writes a message in parts into the claimed space, as one frame or as fragments.
+ * Writes a multi-part message into the claimed space, as one frame or as fragments.
  *
  * @param length total length of the parts.
  */
@@ -149,7 +149,7 @@ export function writeParts(
 
 /**
  * Asks the application's supplier for the reserved value of the current frame. If the supplier throws, the rest of the
- * claim becomes padding, so that no subscriber waits for the claim forever, and the caller of the offer gets the error.
+ * claim becomes padding, so that subscribers do not wait for it forever. The error propagates to the caller of `offer`.
  */
 function supplyReservedValue(
   termBuffer: AtomicBuffer,
@@ -172,8 +172,8 @@ function supplyReservedValue(
 }
 
 // Writes the fragments of a large message in groups. The first frame of a group is committed last, so that subscribers
-// do not read cache lines that are still being written. Until then, the negative length of that frame covers the
-// remainder of the claim. So if the process dies, the driver pads the entire remainder.
+// do not read cache lines that are still being written. Until then, that frame's negative length spans the rest of the
+// claimed space. If the process dies, the driver therefore turns all of that space into padding.
 
 /**
  * The payload bytes in one group of fragments. Writing a group takes about 10 µs. Subscribers read one group while the

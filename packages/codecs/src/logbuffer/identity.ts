@@ -7,8 +7,8 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import { LOG_METADATA_IDENTITY_LENGTH_OFFSET, LOG_METADATA_IDENTITY_OFFSET } from './generated/log-metadata.ts';
 
 /**
- * The roles of security keys. A member may do everything. A replica may read the data of members. A client may use only
- * what is exposed to clients.
+ * The roles of security keys. A `member` key may do everything. A `replica` key may read the data of cluster members. A
+ * `client` key may use only what is exposed to clients.
  */
 export const KEY_ROLES = ['member', 'replica', 'client'] as const;
 
@@ -16,7 +16,8 @@ export const KEY_ROLES = ['member', 'replica', 'client'] as const;
 export type KeyRole = (typeof KEY_ROLES)[number];
 
 /**
- * The identity of a stream's publisher. Equal strings mean the same party, so an identity can be the key of a map.
+ * The identity of a stream's publisher. The same publisher always has the same string, so an identity can be the key of
+ * a map.
  *
  * - `member:node0`, `replica:backup`, `client:shop`: the role and the name of the publisher's security key in the peers
  *   file.
@@ -52,7 +53,7 @@ export function putIdentity(metadata: AtomicBuffer, identity: Identity): void {
 
 /**
  * Returns the identity of an image's publisher. A Java or C driver stores no identity, and does not report which client
- * publishes. With such a driver, each local publication counts as a separate party.
+ * publishes. With such a driver, each local publication gets a separate identity.
  */
 export function identityOfImage(metadata: AtomicBuffer, sourceIdentity: string, correlationId: number): Identity {
   const length = metadata.getInt32(LOG_METADATA_IDENTITY_LENGTH_OFFSET);

@@ -3,8 +3,8 @@
  * A mapped log buffer file: three terms and the metadata. The metadata is validated before anything else in the file is
  * used.
  *
- * A log belongs to one thread. After `close` the buffers are empty, and the memory may be unmapped. Other references to
- * the buffers must no longer be used then: the linger times of client and driver ensure that.
+ * Only one thread may use an instance. After `close`, the getters return empty buffers, and the memory may be unmapped.
+ * Buffers obtained earlier must not be used after that. The linger timeouts of the client and the driver ensure this.
  */
 
 import {
@@ -71,7 +71,7 @@ export class LogBuffers {
   constructor(file: MappedFile, isReadOnly = false) {
     const { path, length } = file;
     if (!(length >= LOG_META_DATA_LENGTH + PARTITION_COUNT * TERM_MIN_LENGTH)) {
-      throw corruptLogError(path, withFields`message too short: length=${length}`);
+      throw corruptLogError(path, withFields`file too short: length=${length}`);
     }
     const metadata = wrapMetadata(file);
     checkMetadata(path, length, metadata);
@@ -160,7 +160,7 @@ function preTouchPages(buffer: AtomicBuffer, filePageSize: number, isReadOnly: b
     if (isReadOnly) {
       Atomics.load(buffer.int32, offset >> 2); // the compiler could remove a plain load whose result is not used
     } else {
-      buffer.compareAndSetInt32(offset, 0, 0); // replaces only 0 by 0, so other writers are safe
+      buffer.compareAndSetInt32(offset, 0, 0); // a write that changes nothing, so it is safe with concurrent writers
     }
   }
 }
@@ -195,8 +195,8 @@ function checkMetadata(path: string, length: number, metadata: AtomicBuffer): vo
   checkActiveTerm(path, metadata);
 }
 
-// Checks that the active tail matches the active term count. An image is exempt: its tails stay 0, because no publisher
-// appends to it.
+// Checks that the term id in the active partition's tail counter matches the active term count. An image's log is
+// exempt: its tail counters stay 0, because no publisher appends to it.
 function checkActiveTerm(path: string, metadata: AtomicBuffer): void {
   const termCount = activeTermCount(metadata);
   if (termCount < 0) {

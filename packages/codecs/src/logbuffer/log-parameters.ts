@@ -16,7 +16,7 @@ import { LogBufferType, type LogBufferTypeCode } from './log-buffer-descriptor.t
 import { putEndOfStreamPosition } from './metadata.ts';
 import { initialiseTails } from './tail.ts';
 
-/** Parameters of a log and its stream. Lengths are in bytes, times in ns. A missing one is written as 0. */
+/** Parameters of a log and its stream. Lengths are in bytes, times in ns. A missing parameter is written as 0. */
 export interface LogParameters extends Partial<NumberFields>, Partial<BooleanFields> {
   readonly type: LogBufferTypeCode;
   readonly sessionId: number;
@@ -29,7 +29,7 @@ export interface LogParameters extends Partial<NumberFields>, Partial<BooleanFie
    * position.
    */
   readonly termId: number;
-  /** Offset in that term, in bytes. */
+  /** The byte offset at which the log starts, within the term `termId`. */
   readonly termOffset: number;
   readonly termLength: number;
   readonly mtuLength: number;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The wait queues of a log. They are at the end of the log's metadata, in a part that Java Aeron does not use. They
- * exist only with this implementation's driver.
+ * The wait queues of a log buffer, which list the threads to wake. They are at the end of the log's metadata, in a part
+ * that Java Aeron does not use. Only this implementation's driver provides them.
  */
 import { type AtomicBuffer, NO_WAIT_QUEUE, WAIT_QUEUE_LENGTH, WaitQueue, type WakeFile } from '@aeron/core/internal';
 import {
@@ -13,9 +13,9 @@ import {
 
 /**
  * The kinds of wait queues, by what they signal. `data`: there are new frames, or the stream has ended. `window`: the
- * publisher limit or the connection status has changed. `consumed`: a subscriber has advanced by a step (see
- * `consumedStepLength`), or a publisher has reached its limit. `Publication.offer` relies on `data` being the first
- * entry.
+ * publisher limit or the connection status has changed. `consumed`: a subscriber has consumed another
+ * `consumedStepLength` bytes, or a publisher has reached its limit. `Publication.offer` relies on `data` being the
+ * first entry.
  */
 const KINDS = ['data', 'window', 'consumed'] as const;
 
@@ -34,8 +34,8 @@ export function logWaitQueue(
 }
 
 /**
- * Returns how many bytes a subscriber consumes between two `consumed` signals: a power of two that is at most 1/8 of
- * the window. The driver would not advance the window for a smaller step.
+ * Returns how many bytes a subscriber consumes between two `consumed` signals. This is a power of two, and at most 1/8
+ * of the flow control window. The driver would not advance the window for fewer bytes.
  */
 export function consumedStepLength(metadata: AtomicBuffer): number {
   const windowLength =

@@ -9,5 +9,5 @@ export const BACK_PRESSURED = -2;
 export const ADMIN_ACTION = -3;
 /** The publication is closed. */
 export const CLOSED = -4;
-/** The stream has reached its last possible position. */
+/** The stream has reached its maximum position, so nothing more can be published to it. */
 export const MAX_POSITION_EXCEEDED = -5;

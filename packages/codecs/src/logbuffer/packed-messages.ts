@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A batch of messages that have the same length and are contiguous in one buffer. Such a batch is stored in the log
- * like any other batch. Types and ranges are checked once, not per message.
+ * Appends packed batches, whose messages have the same length and are contiguous in one buffer. A packed batch is
+ * stored in the log like any other batch. Types and ranges are checked once, not per message.
  *
  * @hot
  */
@@ -129,7 +129,7 @@ function writePacked(
 //
 // The loops keep what they need in local variables, and check the type of a buffer only when the buffer changes.
 
-/** A message of a batch: a range of bytes, or a whole array. */
+/** One message of a batch: a range within a buffer, or an entire Uint8Array. */
 type BatchMessage = MessagePart | Uint8Array;
 
 /** The maximum length of a batch in bytes. It is limited because readers must wait until the whole batch is written. */
@@ -186,7 +186,7 @@ export function tryAppendBatchExclusive(log: PublicationLog, messages: readonly 
     count = writeBatch(log, messages as readonly BatchMessage[], from, termId, startOffset, startOffset + length);
   } finally {
     if (count === 0) {
-      // Writing failed. Erase the frames, or readers would take them for valid frames that follow the next message.
+      // Writing failed. Erase the frames, or readers would mistake them for valid frames after the next message.
       termBuffer.setMemory(startOffset, length, 0);
     }
   }
@@ -227,7 +227,7 @@ function fittingLength(log: PublicationLog, messages: readonly unknown[], from: 
   return endOffset - startOffset;
 }
 
-/** Writes the batch, except for the length of its first frame. @returns the number of messages. */
+/** Writes the batch, but does not commit its first frame. @returns the number of messages. */
 function writeBatch(
   log: PublicationLog,
   messages: readonly BatchMessage[],
@@ -282,7 +282,7 @@ function isRange(offset: number, length: number, capacity: number): boolean {
   return (offset | 0) === offset && (length | 0) === length && (offset | length) >= 0 && length <= capacity - offset;
 }
 
-/** @returns the capacity in bytes; -1 if the value is not a buffer that can hold a message. */
+/** Returns a buffer's capacity in bytes, or -1 if the value is neither an AtomicBuffer nor a Uint8Array. */
 function capacityOf(buffer: unknown): number {
   if (buffer instanceof AtomicBuffer) {
     return buffer.capacity;
@@ -294,7 +294,7 @@ function hasWords(buffer: unknown): buffer is AtomicBuffer {
   return buffer instanceof AtomicBuffer && buffer.wordCapacity > 0;
 }
 
-/** Makes the whole batch visible. */
+/** Commits the first frame, which makes the entire batch visible to readers. */
 function commitFirst(termBuffer: AtomicBuffer, startOffset: number, { length }: BatchMessage): void {
   storeInt32Release(termBuffer.int32, startOffset >> 2, length + DATA_HEADER_LENGTH);
 }

@@ -41,7 +41,7 @@ export function computeTermOffsetFromPosition(position: number, termLength: numb
   return position & (termLength - 1); // `&` works modulo 2^32, which is enough for any term length
 }
 
-/** End of the position range for this term length: beyond it, term ids would repeat. */
+/** The highest stream position that is possible with this term length. Beyond it, term ids would repeat. */
 export function computeMaxPossiblePosition(termLength: number): number {
   return termLength * TWO_POW_31;
 }

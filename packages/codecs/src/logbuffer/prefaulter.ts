@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Touches the pages of a log just ahead of its writer. Otherwise the writer and a polling reader fault on a new page at
- * the same moment, and one of them sleeps on the page's lock. A fast stream touches a batch of pages, so that few
- * messages wait for a page fault. See docs/internals/transport.md#page-faults.
+ * Touches the memory pages of a log just ahead of its writer, so that they are mapped in advance. Otherwise the writer
+ * and a polling reader fault on a new page at the same moment, and one of them sleeps on the page's lock. A fast stream
+ * touches a batch of pages, so that few messages wait for a page fault. See docs/internals/transport.md#page-faults.
  *
  * @hot
  */
@@ -10,9 +10,9 @@ import { type AtomicBuffer, type Clock, NS_PER_SECOND } from '@aeron/core/intern
 
 const PAGE_LENGTH = 4096;
 const MAX_BATCH_LENGTH = 128 * 1024;
-/** A batch is at most this fraction of the current burst, because its pages stay allocated if the stream goes idle. */
+/** Touch at most this fraction of the current burst's length at once. The pages stay allocated if the stream idles. */
 const BATCH_FRACTION = 1 / 16;
-/** Above this rate, the driver lets a stream keep its pages for the next lap around the log. */
+/** Above this throughput, the driver does not free a stream's pages before the writer wraps around and reuses them. */
 export const FAST_BYTES_PER_SECOND = 8 * 1024 * 1024;
 
 export class Prefaulter {
@@ -33,7 +33,8 @@ export class Prefaulter {
   }
 
   /**
-   * Touches the next pages if they are due. Both arguments hold a stream position in element 0.
+   * Touches the next pages once the writer has reached `duePosition`. Both arguments hold a stream position in element
+   * 0.
    *
    * @param limit no page beyond it is touched, because the driver may not have reserved that memory.
    */
@@ -52,7 +53,7 @@ export class Prefaulter {
     const batchLength = Math.min(Math.max(burstLength * BATCH_FRACTION, PAGE_LENGTH), MAX_BATCH_LENGTH);
     let end = Math.max(this.#touchedEnd, Math.ceil(position / PAGE_LENGTH) * PAGE_LENGTH);
     if (burstLength > ringLength) {
-      // All pages are mapped after a whole lap. They stay mapped if the stream is still fast at the next check.
+      // The writer has gone through all terms, so all pages are mapped. They stay mapped while the stream stays fast.
       end = position + FAST_BYTES_PER_SECOND;
       this.#burstPosition = position - ringLength;
       this.#burstNs = nowNs - (ringLength * NS_PER_SECOND) / FAST_BYTES_PER_SECOND;
@@ -60,7 +61,8 @@ export class Prefaulter {
       const maxEnd = Math.min(end + batchLength, limit[0] as number);
       for (; end + PAGE_LENGTH <= maxEnd; end += PAGE_LENGTH) {
         const term = this.#terms[Math.floor((end % ringLength) / this.#termLength)] as AtomicBuffer;
-        Atomics.load(term.int32, (end % this.#termLength) >> 2); // the compiler could remove a plain load
+        // an atomic load, because the compiler could remove a plain one
+        Atomics.load(term.int32, (end % this.#termLength) >> 2);
       }
       this.#touchedEnd = end;
     }

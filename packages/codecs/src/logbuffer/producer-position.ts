@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tracks the position up to which the writers of a log have claimed. Optimised for frequent calls that mostly find no
- * change: then two plain loads are enough. The full tail is read only after a change.
+ * Tracks the position up to which the writers of a log have claimed space. It is optimised for frequent calls that find
+ * no change, which need only two plain loads. The full tail is read only after a change.
  *
  * @hot
  */
@@ -19,7 +19,7 @@ export class ProducerPosition {
   private readonly initialTermId: number;
   private readonly tail = new RawTail();
   private termCount: number;
-  /** The low word of the tail, which grows with each claim. */
+  /** The lower 32 bits of the tail counter, which grow with each claim. */
   private tailLow: number;
 
   constructor(metadata: AtomicBuffer, termLength: number, initialTermId: number) {

@@ -27,12 +27,12 @@ const NO_MEMORY = AtomicBuffer.allocate(0);
 
 /** The parts of a log that a writer uses. `LogBuffers` implements it. */
 export interface LogMemory {
-  /** Three buffers of the same length. */
+  /** The three term buffers, which have the same length. */
   readonly terms: readonly AtomicBuffer[];
   readonly metadata: AtomicBuffer;
 }
 
-// A writer's state for one log. Each field is initialised with its final type, for speed: see AtomicBuffer.
+// A writer's state for one log. For speed, each field's initial value has the field's final type (see AtomicBuffer).
 export class PublicationLog {
   readonly metadata: AtomicBuffer = NO_MEMORY;
   readonly terms: readonly AtomicBuffer[];
@@ -46,7 +46,7 @@ export class PublicationLog {
   /** Bytes that a message of `maxMessageLength` occupies in a term. */
   readonly maxFramedLength: number = 0;
   readonly maxPossiblePosition: number;
-  /** Second word of every header: version, flags of an unfragmented message, type. */
+  /** The second 32-bit word of every frame header: the version, the flags of an unfragmented message, and the type. */
   readonly versionFlagsType: number = 0;
   /** The metadata as int32 values. */
   readonly metadataWords: Int32Array = NO_LIMIT;
@@ -74,13 +74,13 @@ export class PublicationLog {
    * store the field as a double from the start.
    */
   termBeginPosition = -0.5;
-  /** The counters memory that holds the publisher limit. `limitWord` is the index of its low word. See window.ts. */
+  /** The counter values, which include the publisher limit. `limitWord` is the index of the limit's lower 32 bits. */
   limitWords: Int32Array = NO_LIMIT;
   limitWord = 0;
   /** The publisher limit at the time of the last `openWindow`, as its low and high 32 bits. */
   limitLow = 0;
   limitHigh = 0;
-  /** The term id that the cached flow-control window applies to. `tailWord` is the metadata index of its tail. */
+  /** The term id of the cached flow-control window. `tailWord` is the index of that term's tail in `metadataWords`. */
   windowTermId = 0;
   tailWord = 0;
   /** The fast path may append messages that start below this term offset. Negative if the fast path is disabled. */
@@ -144,9 +144,9 @@ export function framedLength(log: PublicationLog, length: number): number {
 }
 
 /**
- * Result of an offer at or beyond the publisher limit.
+ * Returns the result code for an offer at or beyond the publisher limit.
  *
- * @param length of the message in bytes.
+ * @param length the length of the message in bytes.
  * @source aeron-client/Publication
  */
 export function backPressureStatus(log: PublicationLog, position: number, length: number): number {
@@ -170,7 +170,7 @@ export function checkPayloadLength(log: Pick<PublicationLog, 'maxPayloadLength'>
   }
 }
 
-/** Throws INVALID_ARGUMENT for a length. */
+/** Throws INVALID_ARGUMENT for a length that is out of range. */
 export function throwLength(problem: string, length: number, limit: number): never {
   throw new AeronError('INVALID_ARGUMENT', withFields`${problem}: length=${length} limit=${limit}`);
 }

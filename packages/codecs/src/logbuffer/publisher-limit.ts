@@ -12,8 +12,8 @@ import { SharedReservation } from './shared-reservation.ts';
 
 export class PublisherLimit {
   /**
-   * The publisher limit, which the caller stores in element 0. Element 0 of `position` holds the publisher's position.
-   * Typed arrays avoid the heap allocation of passing a large number to a call.
+   * The caller stores the publisher limit in `value[0]`, and the publisher's position in `position[0]`. Typed arrays
+   * avoid the heap allocation of passing a large number to a call.
    */
   readonly value = new Float64Array(1);
   readonly position = new Float64Array(1);
@@ -32,8 +32,8 @@ export class PublisherLimit {
    * Whether a message may be appended now. One frame always fits, because the driver reserves one frame's worth of
    * memory beyond the limit.
    *
-   * @param maxLength the maximum message length. A larger message is admitted, because the append rejects such a
-   * message anyway.
+   * @param maxLength the maximum message length. For a larger message the result is true, because the append rejects it
+   *   anyway.
    */
   admits(length: number, maxLength: number): boolean {
     if ((this.position[0] as number) >= (this.value[0] as number)) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets a publisher find out how much of its stream was received. The publisher queries the driver's sender, which
- * responds with a position. The fields for this are in a part of the log's metadata that Java Aeron does not use. See
- * docs/internals/transport.md#delivery-at-close.
+ * Lets a publisher find out how much of its stream was received. The publisher requests a receipt from the driver's
+ * sender, which responds with the acknowledged position. The fields for this are in a part of the log's metadata that
+ * Java Aeron does not use. See docs/internals/transport.md#delivery-at-close.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {

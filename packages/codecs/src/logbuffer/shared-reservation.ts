@@ -16,14 +16,14 @@ const MAX_AVAILABLE_BYTES = 2 ** 30;
 
 export class SharedReservation {
   readonly #metadata: AtomicBuffer;
-  /** Holds the reserved position. A typed array avoids the heap allocation of returning a large number. */
+  /** Holds the stream position at which the reserved memory ends. A typed array avoids allocating a large number. */
   readonly #end = new Float64Array(1);
 
   constructor(metadata: AtomicBuffer) {
     this.#metadata = metadata;
   }
 
-  /** Whether writes must stay within the reserved memory. False with a Java or C driver, or a fully allocated log. */
+  /** Whether writes must stay within the reserved memory. False for a Java or C driver, or a non-sparse log. */
   get isLimiting(): boolean {
     return this.#metadata.getInt64Volatile(LOG_METADATA_RESERVED_POSITION_OFFSET) > 0;
   }

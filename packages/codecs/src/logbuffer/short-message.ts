@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The fast path for messages: one frame without a reserved value, appended to a term whose flow-control window is
- * cached (see window.ts). Nearly all messages of a busy publication are like this. For all others, and for invalid
- * arguments, these functions return USE_SLOW_PATH before anything has changed, and the caller uses the slow path.
+ * The fast path for appending messages. It applies if the message fits into one frame, has no reserved value, and goes
+ * to a term whose flow-control window is cached (see window.ts). That is true of nearly all messages of a busy
+ * publication. For all other messages, and for invalid arguments, these functions return USE_SLOW_PATH before anything
+ * has changed, and the caller uses the slow path.
  *
  * Each function is straight-line code that the compiler can inline. The stores are the same as in the slow path, in the
  * same order: see frame-writer.ts and concurrent-append.ts.
@@ -90,7 +91,7 @@ export function tryAppendShortExclusive(
   return APPENDED;
 }
 
-/** Appends a whole array that fits one frame to a log with several writers. @returns the same as `tryAppendShort`. */
+/** Appends an entire array as one frame, to a log with several writers. @returns the same as `tryAppendShort`. */
 export function tryAppendArray(log: PublicationLog, source: Uint8Array): number {
   const { length } = source;
   const result = length <= log.maxPayloadLength ? tryClaimShort(log, length) : USE_SLOW_PATH;
@@ -148,9 +149,9 @@ export function tryAppendFrameExclusive(
 }
 
 /**
- * Appends a message in parts to a log with several writers.
+ * Appends a message that consists of several parts to a log with several writers.
  *
- * @param length total length; the parts were checked.
+ * @param length the total length. The caller has validated the parts.
  * @returns the same as `tryAppendShort`.
  */
 export function tryAppendShortParts(log: PublicationLog, parts: readonly MessagePart[], length: number): number {

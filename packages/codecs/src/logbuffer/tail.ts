@@ -6,7 +6,8 @@
  * A tail is an int64: the term id in the high word, the offset in the low word. The low word can exceed the term
  * length, by one message for each writer that found the term full.
  *
- * Claiming is in concurrent-append.ts and exclusive-append.ts. This file has the rotation, and the reads for observers.
+ * Claiming is in concurrent-append.ts and exclusive-append.ts. This file rotates the log, and reads the tails for code
+ * that does not write to the log.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET, LOG_METADATA_TYPE_OFFSET } from './generated/log-metadata.ts';
@@ -44,7 +45,7 @@ export function isImageLog(metadata: AtomicBuffer): boolean {
   return true;
 }
 
-/** A consistent snapshot of one tail, for observers. */
+/** A consistent snapshot of one tail counter, for code that reads it without writing to the log. */
 export class RawTail {
   termId = 0;
   /** Bytes claimed in the term. Can exceed the term length after writers have found it full. */
@@ -82,7 +83,7 @@ export class RawTail {
 
 const scratchTail = new RawTail();
 
-/** Stream position up to which writers have claimed. */
+/** Returns the stream position up to which writers have claimed space. */
 export function producerPosition(metadata: AtomicBuffer, termLength: number, initialTermId: number): number {
   const tail = scratchTail.readActive(metadata);
   return computePosition(tail.termId, tail.termOffset(termLength), termLength, initialTermId);
@@ -100,7 +101,7 @@ function putTail(metadata: AtomicBuffer, partitionIndex: number, termId: number,
 
 /**
  * Initialises the tails of a new log that starts at `termOffset` of `termId`. The other two partitions get the ids of
- * the previous terms, as a rotation expects.
+ * the previous terms, because `rotateLog` expects to find those.
  */
 export function initialiseTails(
   metadata: AtomicBuffer,

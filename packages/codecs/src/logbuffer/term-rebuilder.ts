@@ -13,8 +13,8 @@ import { copyPayload, type PayloadSource } from './payload-copy.ts';
  * Copies whole frames into a term, and stores the first frame's length last.
  *
  * @param source whole frames that belong at `termOffset`. The caller must validate them, and ensure that the target
- * range is still unwritten.
- * @param offset of the first frame in `source`, in bytes.
+ *   range is still unwritten.
+ * @param offset the offset of the first frame in `source`, in bytes.
  */
 export function insertFrames(
   termBuffer: AtomicBuffer,
@@ -24,7 +24,7 @@ export function insertFrames(
   length: number,
 ): void {
   termBuffer.boundsCheck(termOffset, length);
-  // The copy starts at a multiple of 8, so that it can use whole words.
+  // Copy all but the first 8 bytes. Starting at a multiple of 8 lets the copy use 64-bit words.
   copyPayload(termBuffer, termOffset + 8, source, offset + 8, length - 8);
   termBuffer.putInt32(termOffset + 4, readInt32(source, offset + 4));
   termBuffer.putInt32Release(termOffset, readInt32(source, offset));

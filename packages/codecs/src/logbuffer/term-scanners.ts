@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The three scans of a term: for a datagram, for a block, and for a gap.
+ * Three ways to scan a term: for the frames of the next datagram, for a block of frames, and for a gap of lost data.
  *
  * @hot
  */
@@ -22,18 +22,18 @@ const TYPE_SHIFT = 16;
  */
 export class TermScanner {
   /**
-   * Bytes of padding after the available bytes, from the last `scan`. They are not sent, but the stream position
-   * includes them. Only the header of a padding frame counts as available. Padding ends the scan.
+   * The bytes of padding that follow the bytes that the last `scan` found. They are not sent, but the stream position
+   * includes them. Of a padding frame, only the header is sent. The scan stops at a padding frame.
    */
   padding = 0;
 
   /**
    * Scans for committed frames to send.
    *
-   * @param offset of the first frame to send, in bytes.
-   * @param maxLength maximum number of bytes to send, at least one header.
-   * @returns the number of available bytes; 0 if no frame is committed; the first frame's length, negated, if that
-   * frame exceeds `maxLength`.
+   * @param offset the offset of the first frame to send, in bytes.
+   * @param maxLength the maximum number of bytes to send. It must be at least one header's length.
+   * @returns the number of bytes to send; 0 if no frame is committed; the first frame's length, negated, if that frame
+   *   exceeds `maxLength`.
    */
   scan(termBuffer: AtomicBuffer, offset: number, maxLength: number): number {
     const capacity = termBuffer.capacity;
@@ -142,11 +142,11 @@ export class TermGapScanner {
 }
 
 /**
- * Walks over contiguous frames.
+ * Finds the end of the contiguous frames from `termOffset` on.
  *
- * @param termOffset start of a frame, or of a gap.
+ * @param termOffset the start of a frame, or of a gap.
  * @param limitOffset at most the term length.
- * @returns the offset of the first missing frame, or `limitOffset` or more if there is none.
+ * @returns the offset of the first missing frame, or at least `limitOffset` if no frame is missing.
  */
 export function contiguousEnd(termBuffer: AtomicBuffer, termOffset: number, limitOffset: number): number {
   const { capacity } = termBuffer;

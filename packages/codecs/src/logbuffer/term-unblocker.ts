@@ -124,7 +124,7 @@ export function unblockLog(
   const index = indexByTermCount(blockedTermCount);
   const { termId } = tail.read(metadata, index);
   if (computeTermCount(termId, initialTermId(metadata)) !== blockedTermCount) {
-    return false; // the partition contains another term
+    return false; // the partition holds a term other than the blocked one
   }
   const term = terms[index] as AtomicBuffer;
   const status = unblockTerm(metadata, term, blockedOffset, tail.termOffset(termLength), termId);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Assigns counters to metrics. There is one metric (family) for each system counter, one for each type of counter of
- * streams, channels, clients, archives and clusters, one for each type that the application names, and one for all
- * other counters.
+ * Assigns counters to metrics, which Prometheus calls families. Each system counter has its own metric. So does each
+ * counter type of streams, channels, clients, archives and clusters, and each counter type for which the application
+ * defines a metric. All other counters share one metric.
  */
 import { ARCHIVE_COUNTERS, type ArchiveCounterRow } from '../status/archive-counters.ts';
 import { CLUSTER_COUNTERS, type ClusterCounterRow } from '../status/cluster-counters.ts';
@@ -10,7 +10,7 @@ import type { CounterKind, CounterUnit } from '../status/counter-kinds.ts';
 import { DRIVER_COUNTERS, type DriverCounterRow, SYSTEM_COUNTER_TYPE_ID } from '../status/driver-counters.ts';
 import { SYSTEM_COUNTERS } from '../status/system-counters.ts';
 
-/** Unit of a metric after conversion. */
+/** The unit in which a metric is exported. */
 export type MetricUnit = 'bytes' | 'seconds';
 
 /** Describes the metric for a type of counter that the application has added. */
@@ -23,7 +23,7 @@ export interface CustomMetric {
   readonly kind?: CounterKind;
 }
 
-/** Counters that form one metric. */
+/** Describes one metric, whose samples are the values of one or more counters. */
 export interface CounterFamily {
   /**
    * The words of the name, such as `['sender', 'position']`, which each metrics library joins with its own separator.
@@ -35,7 +35,7 @@ export interface CounterFamily {
   readonly unit: MetricUnit | undefined;
   /** Whether the samples are the buckets, the sum and the count of a histogram. */
   readonly isHistogram: boolean;
-  /** Converts a counter value to the unit. */
+  /** The factor that converts a counter's value to `unit`. */
   readonly factor: number;
   readonly help: string;
 }
@@ -57,7 +57,7 @@ interface FamilyInfo {
 
 function createFamily({ name, kind, unit, isHistogram = false, doc }: FamilyInfo): CounterFamily {
   const { unit: metricUnit, factor } = unit === undefined ? NO_UNIT : FACTORS[unit];
-  // Reword "the label" in the help text, because readers would take it for a Prometheus label.
+  // In the help text, "the label" means the counter's label. Reword it, or readers would think of a Prometheus label.
   return {
     nameParts: name.toLowerCase().split('_'),
     kind,
@@ -129,7 +129,7 @@ const OTHER_FAMILY: CounterFamily = createFamily({
   doc: 'Application counters without a dedicated metric, and counters that this version does not recognise.',
 });
 
-/** The families that every driver has. */
+/** All built-in metrics, that is, all except those that the application defines. */
 export const COUNTER_FAMILIES: readonly CounterFamily[] = [
   UP_FAMILY,
   HEARTBEAT_AGE_FAMILY,
@@ -143,7 +143,7 @@ export const COUNTER_FAMILIES: readonly CounterFamily[] = [
 /** Families of the application's counters, by type id. */
 export type CustomFamilies = ReadonlyMap<number, CounterFamily>;
 
-/** The families for the metrics that an application has named. */
+/** Creates the families for the custom metrics that an application has defined. */
 export function customFamilies(metrics: Readonly<Record<number, CustomMetric>> = {}): CustomFamilies {
   return new Map(
     Object.entries(metrics).map(([typeId, { name, help, kind = 'gauge' }]) => {
@@ -164,7 +164,7 @@ export interface FoundFamily {
   readonly row: CounterRow | undefined;
 }
 
-/** The family of a counter. @param label distinguishes rows with the same type id. */
+/** Finds a counter's metric. @param label the counter's label, which distinguishes counters with the same type id. */
 export function findFamily(typeId: number, counterId: number, label: string, custom: CustomFamilies): FoundFamily {
   const family = custom.get(typeId) ?? (typeId === SYSTEM_COUNTER_TYPE_ID ? SYSTEM_FAMILIES[counterId] : undefined);
   if (family !== undefined) {

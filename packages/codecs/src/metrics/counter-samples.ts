@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads all counters of a driver as samples with labels. The counters are written by other processes: a sample gets
- * fewer labels if its key is invalid, but never causes an error.
+ * Reads all counters of a driver as metric samples with labels. Other processes write the counters, so a counter's key
+ * may be invalid. Its sample then gets fewer labels, but no error is thrown.
  */
 
 import { type CountersReader, isAeronError, NULL_COUNTER_ID } from '@aeron/core';
@@ -53,14 +53,14 @@ export type CounterLabels = Readonly<Record<string, string>>;
 /** A counter value at the time of a scrape. */
 export interface CounterSample {
   readonly family: CounterFamily;
-  /** The value in the unit of the family. */
+  /** The value, in the unit of the sample's metric family. */
   readonly value: number;
   readonly counterId: number;
   readonly typeId: number;
-  /** Label of the counter. */
+  /** The Aeron counter's label: a descriptive string, unlike the Prometheus `labels`. */
   readonly label: string;
   readonly labels: CounterLabels;
-  /** For a sample of a histogram, the last word of its name. */
+  /** For a histogram sample, the suffix of its metric name. */
   readonly suffix?: 'bucket' | 'sum' | 'count';
 }
 
@@ -70,7 +70,7 @@ export type CounterFilter = (sample: CounterSample) => boolean;
 const NO_DRIVER_CODES = new Set<string>(['CLOSED', 'CNC_NOT_READY', 'FILE_ACCESS']);
 
 /**
- * Reads the counters of a driver. If the driver is not running, there are no counters, only `up` with the value 0.
+ * Reads the counters of a driver. If the driver is not running, the result has no counters, and its `up` sample is 0.
  *
  * @throws AeronError CNC_VERSION for an incompatible driver.
  */
@@ -107,8 +107,8 @@ function statusSample(family: CounterFamily, value: number): CounterSample {
 
 function samplesOf(counters: CountersReader, custom: CustomFamilies): CounterSample[] {
   const samples: CounterSample[] = [];
-  // The counters of a killed server remain for a few seconds next to those of its successor. Both have the same labels,
-  // so only the newer counter is kept.
+  // After a server is killed and restarted, its old counters remain for a few seconds. The old and new counters have
+  // the same labels, so keep only the newer one.
   const serverSamples = new Map<string, { readonly sample: CounterSample; readonly registrationId: number }>();
   for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
     const entry = readCounter(counters, id, () => ({
@@ -132,10 +132,7 @@ function ownerOf({ labels }: CounterSample): string | undefined {
   return labels['cluster_id'] ?? labels['archive_id'];
 }
 
-/**
- * Turns the counters of a histogram into the form that Prometheus expects: cumulative buckets in order, a sum and a
- * count.
- */
+/** Converts a histogram's counters to the Prometheus form: ordered cumulative buckets, a sum and a count. */
 function withHistograms(sample: CounterSample, _index: number, all: readonly CounterSample[]): CounterSample[] {
   const { family, labels } = sample;
   if (!family.isHistogram) {
@@ -153,7 +150,7 @@ function withHistograms(sample: CounterSample, _index: number, all: readonly Cou
   return [...buckets, { ...sample, suffix: 'sum' }, { ...sample, suffix: 'count', value: count }];
 }
 
-/** Derives the role, `up` and `ready` of a member from counters that a Java member has too. */
+/** Derives a member's role, `up` and `ready` metrics, using counters that Java Aeron members also have. */
 function withDerivedSamples(sample: CounterSample, _index: number, all: readonly CounterSample[]): CounterSample[] {
   const { CLUSTER_NODE_ROLE, CONSENSUS_MODULE_STATE, ELECTION_STATE, PROBLEMS } = CLUSTER_COUNTERS;
   const { typeId, labels } = sample;
@@ -241,8 +238,8 @@ function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: 
       return { archive_id: String(archiveId), recording_id: String(recordingId), ...stream };
     }
     case 'cluster': {
-      // The consensus module and the services both have a problem counter. Only the label distinguishes the module's
-      // counter from the counter of service 0.
+      // The consensus module and each service have a `PROBLEMS` counter. Only the label distinguishes the module's
+      // counter from that of service 0.
       const serviceId = /^[^=]*clusterId=\S+ serviceId=(\d+)/.exec(label)?.[1];
       const service_id = row.owner === 'service' ? String(key.getInt32(4)) : serviceId;
       const follower_id = /^[^=]* followerId=(\d+)/.exec(label)?.[1];

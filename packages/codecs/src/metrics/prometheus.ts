@@ -16,7 +16,7 @@ import {
   readSamples,
 } from './counter-samples.ts';
 
-/** The part of prom-client's `Registry` that is needed. */
+/** The part of prom-client's `Registry` that this package uses. */
 export interface PrometheusRegistry {
   /** Adds a metric. */
   registerMetric(metric: never): void;
@@ -24,13 +24,13 @@ export interface PrometheusRegistry {
   removeSingleMetric(name: string): void;
 }
 
-/** Names, labels and selection of the metrics. */
+/** Options for naming, labelling and filtering the metrics. */
 export interface MetricsOptions {
   /** Prefix of all metric names. Default `aeron`. */
   readonly prefix?: string;
   /** Labels for every sample, such as `{ driver: 'left' }`. Required if the registry has several drivers. */
   readonly labels?: CounterLabels;
-  /** Selects the counters to export. A driver with many streams has many counters. */
+  /** Selects the counters to export. Use it to limit cardinality, because each stream adds several counters. */
   readonly filter?: CounterFilter;
   /** Names for the metrics of the application's counters, by type id: `{ 1001: { name: 'orders_queue_depth' } }`. */
   readonly counters?: Readonly<Record<number, CustomMetric>>;
@@ -49,7 +49,7 @@ export function checkMetricsArguments(source: CountersSource, options: MetricsOp
 }
 
 interface MetricValue {
-  /** The name of the sample, if that differs from the name of the sample's metric. */
+  /** The sample's full name if it differs from the metric's name, as for a histogram's `_bucket` samples. */
   readonly metricName?: string;
   readonly value: number;
   readonly labels: CounterLabels;
@@ -57,7 +57,7 @@ interface MetricValue {
 
 /** The part of a metric that a registry reads. */
 interface MetricObject {
-  /** The registry may change the name, for OpenMetrics. */
+  /** Mutable, because a registry in OpenMetrics mode may rename the metric. */
   name: string;
   readonly help: string;
   readonly type: 'counter' | 'gauge' | 'histogram';
@@ -69,7 +69,7 @@ interface MetricObject {
 /** One driver in a registry. */
 interface Driver {
   readonly labels: CounterLabels;
-  /** The samples of the current scrape. */
+  /** Returns the family's samples in the current scrape. */
   samplesOf(family: CounterFamily): readonly CounterSample[];
 }
 
@@ -189,13 +189,13 @@ function sharedMetric(metricName: string, { help, kind, isHistogram }: CounterFa
       return { name, help, type, aggregator, values };
     },
     reset() {
-      // The counters belong to the driver: a registry can't reset them.
+      // No-op: the counters belong to the driver, so a registry can't reset them.
     },
   };
   return { metric, families };
 }
 
-/** The name in snake case. It ends with the unit and, for a counter, with `total`. */
+/** Returns the metric's name in snake case. The name ends with the unit and, for a counter, with `_total`. */
 export function prometheusName(
   { nameParts, fullName, unit, kind, isHistogram }: CounterFamily,
   prefix: string,

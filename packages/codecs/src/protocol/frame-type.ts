@@ -37,7 +37,7 @@ export const FrameType = {
 /** Name of a frame type. */
 export type FrameTypeName = keyof typeof FrameType;
 
-/** A type of frame. */
+/** Describes one frame type. */
 export interface FrameRow {
   readonly type: number;
   readonly name: FrameTypeName;
@@ -45,7 +45,7 @@ export interface FrameRow {
 }
 
 /**
- * The frames that this version sends and receives. The entries of a RES frame follow its header: see
+ * The frame types that this implementation sends and receives. For the entries after a RES frame's header, see
  * resolution-entry.ts.
  */
 export const FRAMES = [
@@ -62,7 +62,7 @@ export const FRAMES = [
 
 const BY_TYPE: ReadonlyMap<number, (typeof FRAMES)[number]> = new Map(FRAMES.map((row) => [row.type, row]));
 
-/** The frame of this type; undefined if this version does not process it. */
+/** Looks up a frame type. Returns undefined if this implementation does not support it. */
 export function frameByType(type: number): (typeof FRAMES)[number] | undefined {
   return BY_TYPE.get(type);
 }

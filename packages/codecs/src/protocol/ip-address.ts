@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Converts IP addresses between bytes and text. The text follows RFC 5952, without scope. */
+/** Converts IP addresses between bytes and strings. The strings follow RFC 5952, and have no scope such as `%eth0`. */
 import ipaddr from 'ipaddr.js';
 
 export const IPV4_ADDRESS_LENGTH = 4;
@@ -16,7 +16,7 @@ export function formatIpAddress(bytes: Uint8Array, minGroupDigits = 1): string {
   return new ipaddr.IPv6([...bytes]).toRFC5952String().replace(/\w+/g, (group) => group.padStart(minGroupDigits, '0'));
 }
 
-/** An IPv6 address with all eight groups: `0:0:0:0:0:0:0:1`. */
+/** Formats an IPv6 address with all eight groups, such as `0:0:0:0:0:0:0:1`. */
 export function formatFullIpv6(bytes: Uint8Array): string {
   return new ipaddr.IPv6([...bytes]).toNormalizedString();
 }
@@ -32,7 +32,7 @@ export function parseIpAddress(text: string): Uint8Array | undefined {
   return address.includes(':') ? parseIpv6(address) : parseIpv4(address);
 }
 
-/** Whether the first `prefixLength` bits are equal. @source aeron-driver/NetworkUtil */
+/** Whether two addresses have the same first `prefixLength` bits. @source aeron-driver/NetworkUtil */
 export function isPrefixEqual(a: Uint8Array, b: Uint8Array, prefixLength: number): boolean {
   return a.length === b.length && ipaddr.fromByteArray([...a]).match(ipaddr.fromByteArray([...b]), prefixLength);
 }
@@ -45,7 +45,7 @@ function parseIpv4(text: string): Uint8Array | undefined {
   return isAddress ? Uint8Array.from(parts, Number) : undefined;
 }
 
-/** Converts a trailing IPv4 address to two groups first, because ipaddr.js reads `::1.2.3.4` as `::ffff:1.2.3.4`. */
+/** Rewrites a trailing IPv4 address in hex before parsing, because ipaddr.js reads `::1.2.3.4` as `::ffff:1.2.3.4`. */
 function parseIpv6(text: string): Uint8Array | undefined {
   const start = text.lastIndexOf(':') + 1;
   const ipv4 = parseIpv4(text.slice(start));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The entries of a resolution frame, which follow the frame header. For the driver's name resolver. */
+/** Reads and writes the entries of a name resolution (RES) frame, with which drivers exchange their names. */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { ResolutionEntryIpv4Flyweight } from './generated/resolution-entry-ipv4.ts';
 import { ResolutionEntryIpv6Flyweight } from './generated/resolution-entry-ipv6.ts';
@@ -18,21 +18,21 @@ export interface ResolutionEntry {
   /** Whether the entry describes the sender of the frame. */
   readonly isSelf: boolean;
   readonly udpPort: number;
-  /** Time since the last message from the driver, in ms. */
+  /** The time since the last message from the driver that this entry describes, in ms. */
   readonly ageInMs: number;
-  /** 4 or 16 bytes. */
+  /** The IP address: 4 bytes for IPv4, 16 bytes for IPv6. */
   readonly address: Uint8Array;
   readonly hostName: string;
 }
 
-/** An entry with its length in the frame, in bytes. */
+/** A decoded entry, with the number of bytes that it occupies in the frame. */
 export interface ReadResolutionEntry extends ResolutionEntry {
   readonly length: number;
 }
 
 type EntryFlyweight = ResolutionEntryIpv4Flyweight | ResolutionEntryIpv6Flyweight;
 
-/** Length of an entry in bytes, with alignment. */
+/** Returns the length of an entry in bytes, including alignment padding. */
 export function resolutionEntryLength(addressLength: number, nameLength: number): number {
   const isIpv4 = addressLength === IPV4_ADDRESS_LENGTH;
   return (isIpv4 ? ResolutionEntryIpv4Flyweight : ResolutionEntryIpv6Flyweight).computeLength(nameLength);
@@ -74,7 +74,7 @@ export function readResolutionEntry(
 /**
  * Writes an entry at `offset`.
  *
- * @returns its length in bytes, with alignment.
+ * @returns the entry's length in bytes, including alignment padding.
  * @throws RangeError when the length of the address or the name is invalid.
  */
 export function writeResolutionEntry(buffer: AtomicBuffer, offset: number, entry: ResolutionEntry): number {

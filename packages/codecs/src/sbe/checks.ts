@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks of the values that generated code writes. Each returns the value to encode, or throws a RangeError that names
- * the field and the value. `owner` is the message, group or composite of the field. `nullValue` represents "no value"
- * on the wire, so it is rejected as a value.
+ * Validators for the values that generated code encodes. Each returns the value to encode, or throws a RangeError that
+ * names the field and the value. `owner` is the message, group or composite of the field. `nullValue` represents "no
+ * value" on the wire, so it is rejected as a value.
  */
 import type { FixedTextEncoding } from './values.ts';
 
@@ -29,7 +29,7 @@ function throwNullValue(owner: string, field: string, value: unknown): never {
   );
 }
 
-/** Accepts an integer of up to 32 bits. */
+/** Validates an integer of up to 32 bits. */
 export function checkInteger(
   owner: string,
   field: string,
@@ -44,7 +44,7 @@ export function checkInteger(
   return value === nullValue ? throwNullValue(owner, field, value) : value;
 }
 
-/** Accepts a bigint, or a number that is a safe integer. A larger number may have been rounded. */
+/** Validates a 64-bit integer. A number must be a safe integer, because a larger one may have been rounded. */
 export function checkInt64(
   owner: string,
   field: string,
@@ -64,7 +64,7 @@ export function checkInt64(
     : value;
 }
 
-/** Accepts a double. NaN passes if the schema states no range, or if NaN is the field's null value. */
+/** Validates a double. NaN is allowed if the schema states no range, or if NaN is the field's null value. */
 export function checkDouble(
   owner: string,
   field: string,
@@ -80,7 +80,7 @@ export function checkDouble(
   return value === nullValue ? throwNullValue(owner, field, value) : value;
 }
 
-/** Accepts a number that stays finite and in range when it is rounded to 32 bits. */
+/** Validates a float. The value must stay finite and in range when it is rounded to 32 bits. */
 export function checkFloat(
   owner: string,
   field: string,
@@ -90,17 +90,17 @@ export function checkFloat(
   nullValue?: number,
 ): number {
   if (typeof value !== 'number' || Number.isFinite(value) !== Number.isFinite(Math.fround(value))) {
-    throwInvalidField(owner, field, value, 'a number that fits a float');
+    throwInvalidField(owner, field, value, 'a number within the range of a 32-bit float');
   }
   const rounded = Math.fround(value);
-  // The limits are rounded too. Otherwise a value at a limit could be written, but not read back.
+  // Round `min` and `max` too. Otherwise a value equal to one of them could be written, but not read back.
   const isOutside = rounded < Math.fround(min) || rounded > Math.fround(max);
   return isOutside
     ? checkDouble(owner, field, value, min, max, nullValue)
     : checkDouble(owner, field, rounded, Math.fround(min), Math.fround(max), nullValue);
 }
 
-/** Accepts one character. @returns its code. */
+/** Validates a single character. @returns its character code. */
 export function checkChar(
   owner: string,
   field: string,
@@ -116,12 +116,12 @@ export function checkChar(
   return code === nullValue ? throwNullValue(owner, field, value) : code;
 }
 
-/** Accepts true and false. @returns 1 or 0. */
+/** Validates a boolean. @returns 1 or 0. */
 export function checkBoolean(owner: string, field: string, value: boolean): number {
   return typeof value === 'boolean' ? Number(value) : throwInvalidField(owner, field, value, 'true or false');
 }
 
-/** Accepts a value of an enumeration. */
+/** Validates that a value belongs to an enumeration. */
 export function checkEnum<T>(owner: string, field: string, value: T, enumeration: object): T {
   let values = VALID_VALUES.get(enumeration);
   if (values === undefined) {
@@ -131,12 +131,12 @@ export function checkEnum<T>(owner: string, field: string, value: T, enumeration
   return values.has(value) ? value : throwInvalidField(owner, field, value, `one of ${[...values].join(', ')}`);
 }
 
-/** Accepts the fields of a composite. */
+/** Validates that the value of a composite is an object. */
 export function checkObject<T>(owner: string, field: string, value: T): T {
   return typeof value === 'object' && value !== null ? value : throwInvalidField(owner, field, value, 'an object');
 }
 
-/** Accepts an array or a group that has from `min` to `max` elements. */
+/** Validates that an array or a group has from `min` to `max` elements. */
 export function checkElements<T>(
   owner: string,
   field: string,
@@ -150,7 +150,7 @@ export function checkElements<T>(
   return value;
 }
 
-/** Accepts up to `maxLength` bytes. */
+/** Validates a byte array of at most `maxLength` bytes. */
 export function checkBytes(owner: string, field: string, value: Uint8Array, maxLength: number): Uint8Array {
   if (!ArrayBuffer.isView(value) || value.BYTES_PER_ELEMENT !== 1) {
     throwInvalidField(owner, field, value, 'a Uint8Array');
@@ -161,9 +161,9 @@ export function checkBytes(owner: string, field: string, value: Uint8Array, maxL
 }
 
 /**
- * Accepts a string that takes at most `maxLength` bytes in the encoding, or bytes that are already encoded.
+ * Validates a string that encodes to at most `maxLength` bytes, or bytes that are already encoded.
  *
- * @returns the bytes. Text with one byte for each character is returned as it is, which allocates nothing.
+ * @returns the bytes. A string with one byte per character is returned unchanged, to avoid an allocation.
  */
 export function checkText(
   owner: string,
@@ -204,9 +204,7 @@ export function checkVersion(owner: string, field: string, actingVersion: number
   }
 }
 
-/**
- * Accepts only an empty value for a field that does not exist in the message's version. Any other value would be lost.
- */
+/** Throws unless a field that does not exist in the message's version is empty. Any other value would be lost. */
 export function checkAbsent(
   owner: string,
   field: string,
@@ -228,7 +226,7 @@ export function hasFlag(flags: number | bigint, mask: bigint): boolean {
 }
 
 /**
- * Accepts a schema version in which a message can be written.
+ * Validates that a message can be written in this schema version.
  *
  * @param reason why the versions below `oldest` can't be written.
  */

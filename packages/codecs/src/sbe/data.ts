@@ -3,7 +3,7 @@
 import type { AtomicBuffer } from '@aeron/core/internal-portable';
 import { getUint64Data, putInt64Data, putOctets } from './values.ts';
 
-/** How the length in front of data is encoded; `be` is big-endian. */
+/** The encoding of the length prefix of variable-length data; `be` means big-endian. */
 export type DataLength = 'u8' | 'u16' | 'u32' | 'u64' | 'u16be' | 'u32be' | 'u64be';
 
 const PREFIX_LENGTH: Readonly<Record<DataLength, number>> = {
@@ -34,7 +34,7 @@ const MAX_LENGTH: Readonly<Record<DataLength, number>> = {
  *
  * @param offset of the length prefix in the buffer.
  * @param limit end of the message in the buffer.
- * @returns offset in the buffer, or -1 if the data does not end before `limit`.
+ * @returns the data's end offset in the buffer, or -1 if the data extends beyond `limit`.
  */
 export function dataEnd(buffer: AtomicBuffer, offset: number, limit: number, encoding: DataLength = 'u32'): number {
   const start = offset + PREFIX_LENGTH[encoding];

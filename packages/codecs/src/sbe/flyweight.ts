@@ -30,11 +30,13 @@ export interface SbeFlyweight {
    * variable-length fields in the order of the schema. A variable-length field that is not set is empty.
    */
   wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this;
-  /** Moves to a message that starts with a header at `offset`. Call `validate` before reading an untrusted message. */
+  /**
+   * Points this view at the message whose header is at `offset`. Call `validate` before reading an untrusted message.
+   */
   wrap(buffer: AtomicBuffer, offset: number): this;
   /**
-   * Moves to a message without a header, as found in files. `blockLength` and `version` describe the sender, and
-   * default to the values of our own schema.
+   * Points this view at a message without a header, as found in files. `blockLength` and `version` are those of the
+   * writer, and default to the values in the schema from which this code was generated.
    */
   wrapWithoutHeader(buffer: AtomicBuffer, offset: number, blockLength?: number, version?: number): this;
   /**
@@ -44,15 +46,12 @@ export interface SbeFlyweight {
    * @returns a description of the problem, or undefined.
    */
   validate(length: number): string | undefined;
-  /**
-   * The length of the message in bytes, counted from the offset passed to `wrap`. So the length includes the header, if
-   * there is one.
-   */
+  /** The length of the message in bytes, from the offset passed to `wrap`. It includes the header, if there is one. */
   readonly encodedLength: number;
   /**
    * A copy of all fields, which stays valid when the buffer is reused.
    *
-   * @throws AeronError INVALID_MESSAGE in code that `aeron-sbe` generated, for a value that `encode` would reject.
+   * @throws AeronError INVALID_MESSAGE for a value that `encode` would reject, if `aeron-sbe` generated the class.
    */
   toObject(): object;
   /** Name and fields as a string, or the problem if the message is malformed. */
@@ -62,8 +61,7 @@ export interface SbeFlyweight {
 /**
  * Formats a wrapped message as `Name{field=value …}`. For a malformed message, the problem replaces the fields.
  *
- * @param layout required if the message's `toObject` throws for invalid values, because the text must show invalid
- * values too.
+ * @param layout lets the result show invalid values. Required if the message's `toObject` throws for such values.
  */
 export function describeMessage(name: string, message: SbeFlyweight, layout?: SbeLayout): string {
   const problem = message.validate(message.buffer.capacity - message.messageStart);

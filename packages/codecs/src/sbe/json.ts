@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads messages as JSON without loss of precision: 64-bit integers and decimals are strings, and enumerations have
- * names.
+ * Reads messages as JSON without loss of precision: 64-bit integers and decimals become strings, and enumeration values
+ * become their names.
  */
 import type { AtomicBuffer } from '@aeron/core/internal-portable';
 import { toHex } from '../base/flyweight.ts';
@@ -43,7 +43,7 @@ const MAX_EMPTY_ELEMENTS = 0xffff;
 
 /** Reads one message, from its fixed fields to its end. */
 export class SbeJsonReader {
-  /** Offset in the buffer of the first byte that was not read. */
+  /** The buffer offset of the next byte to read. */
   position: number;
   readonly #buffer: AtomicBuffer;
   readonly #isLittleEndian: boolean;
@@ -74,7 +74,7 @@ export class SbeJsonReader {
     return this.#composite(layout, this.#take(length));
   }
 
-  /** Reads a header field at the current position. */
+  /** Reads a field of the header at the current position, without advancing. */
   peek({ encoding, offset, constant }: SbeNumberLayout): number {
     return constant ?? Number(this.#read(encoding, this.position + offset));
   }
@@ -189,7 +189,7 @@ function singleJson({ encoding, as, names = {} }: SbeFieldLayout, wire: number |
   return encoding === 'f32' ? shortestFloat(value) : value;
 }
 
-/** Lists the names of the bits that are set. A bit that has no name is shown as its number. */
+/** Lists the names of the bits that are set. A bit that has no name is shown as its index. */
 function flagNames(flags: NonNullable<SbeFieldLayout['flags']>, bits: bigint): SbeJsonValue[] {
   const names = new Map(Object.entries(flags).map(([name, mask]) => [BigInt(mask), name]));
   const digits = [...bits.toString(2)].reverse();

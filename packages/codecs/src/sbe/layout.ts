@@ -5,7 +5,7 @@ import type { FixedTextEncoding } from './values.ts';
 /** A value in JSON. */
 export type SbeJsonValue = null | boolean | number | string | readonly SbeJsonValue[] | SbeJson;
 
-/** The fields of a message, of an element of a group, or of a composite in JSON. */
+/** The JSON form of a message, a group element or a composite. */
 export interface SbeJson {
   readonly [field: string]: SbeJsonValue;
 }
@@ -13,34 +13,34 @@ export interface SbeJson {
 /** How a single value is encoded. */
 export type SbeEncoding = 'char' | 'i8' | 'u8' | 'i16' | 'u16' | 'i32' | 'u32' | 'i64' | 'u64' | 'f32' | 'f64';
 
-/** A number in a header. */
+/** The layout of a numeric field in a message header or a group header. */
 export interface SbeNumberLayout {
-  /** Bytes from the start of the header. */
+  /** The offset in bytes from the start of the header. */
   readonly offset: number;
   readonly encoding: SbeEncoding;
   /** The number's value if it is a constant, which is not encoded in the message. */
   readonly constant?: number;
 }
 
-/** A fixed field. It has either `composite` or `encoding`. */
+/** The layout of a fixed-length field. It has either `composite` or `encoding`. */
 export interface SbeFieldLayout {
   readonly name: string;
-  /** Bytes from the start of the block. */
+  /** The offset in bytes from the start of the block of fixed fields. */
   readonly offset: number;
   readonly encoding?: SbeEncoding;
   /** Number of elements of an array, or bytes of text. */
   readonly count?: number;
-  /** How the values are shown, if not as numbers. */
+  /** How the values appear in JSON. By default, they appear as numbers. */
   readonly as?: FixedTextEncoding | 'bytes' | 'boolean';
-  /** The values of an enumeration. */
+  /** For an enumeration, maps each name to its encoded value. */
   readonly names?: Readonly<Record<string, number | bigint | string>>;
-  /** The bits of a set. */
+  /** For a bit set, maps each flag name to its mask. */
   readonly flags?: Readonly<Record<string, number | bigint>>;
   /** The flags that later schema versions added, each with the version that introduced it. */
   readonly newerFlags?: readonly { readonly mask: bigint; readonly sinceVersion: number }[];
   readonly composite?: SbeLayout;
   readonly nullValue?: number | bigint;
-  /** Whether the null value is shown as null. */
+  /** Whether the field is optional. If so, `nullValue` appears as null in JSON. */
   readonly isOptional?: boolean;
   readonly sinceVersion?: number;
 }
@@ -52,7 +52,7 @@ export interface SbeGroupLayout {
   readonly headerLength: number;
   readonly blockLength: SbeNumberLayout;
   readonly count: SbeNumberLayout;
-  /** Bytes of the fixed fields of an element, in the current version. */
+  /** The length in bytes of an element's fixed fields, in the current schema version. */
   readonly elementBytes: number;
   readonly elements: SbeLayout;
   readonly sinceVersion?: number;
@@ -66,7 +66,7 @@ export interface SbeDataLayout {
   readonly sinceVersion?: number;
 }
 
-/** A message, an element of a group, or a composite. */
+/** The layout of a message, a group element or a composite. */
 export interface SbeLayout {
   readonly fields?: readonly SbeFieldLayout[];
   readonly constants?: SbeJson;

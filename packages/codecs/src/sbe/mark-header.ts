@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds the fields of an archive's or cluster's mark file, whichever release of Java Aeron wrote it. */
+/** Locates the header fields in the mark file of an archive or a cluster, for any release of Java Aeron. */
 import { type AtomicBuffer, type MessageText, SCHEMA_ID_OFFSET, withFields } from '@aeron/core/internal';
 import { formatVersion, majorVersion } from '../base/semantic-version.ts';
 import type { SbeFlyweight } from './flyweight.ts';

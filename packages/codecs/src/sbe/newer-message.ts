@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Detects messages from a newer release of this project. This implementation's extra messages share Aeron's schemas, so
- * their header can't raise the schema version. Instead, a message that older releases must not misread gets a new
+ * Detects messages from a newer release of this project. The messages that this project adds belong to Aeron's schemas,
+ * so it can't increase the schema version for them. Instead, a message that older releases must not misread gets a new
  * template id. See docs/internals/typed-services.md#formats.
  */
 import { type AeronError, type AtomicBuffer, formatTooNewError, withFields } from '@aeron/core/internal';
@@ -11,8 +11,8 @@ const FIRST_EXTENSION_TEMPLATE_ID = 1000;
 const knownIds = new WeakMap<SbeSchema, ReadonlySet<number>>();
 
 /**
- * Detects a message from a newer release of this project. The template id of such a message is in this project's own
- * range, but this release does not know the id.
+ * Detects a message from a newer release of this project: its template id is in the range that this project uses, but
+ * is unknown to this release.
  *
  * @returns an error for such a message, and otherwise undefined.
  */

@@ -22,7 +22,7 @@ export interface SbeMessageType {
   readonly name: string;
   /** The length of the message header in bytes. */
   readonly headerLength: number;
-  /** Bytes of the fixed fields. */
+  /** The total length of the fixed fields, in bytes. */
   readonly blockLength: number;
   readonly isLittleEndian: boolean;
   /** The header fields that identify this message type, each with its layout and its expected value. */
@@ -51,7 +51,7 @@ export function encodeMessage<Values>(
 ): Uint8Array {
   for (const [option, value] of Object.entries(asRecord(name, 'encode options', options))) {
     if (option !== 'version') {
-      throwInvalidField(name, `encode option ${option}`, value, 'only the option version');
+      throwInvalidField(name, `encode option ${option}`, value, 'no option other than version');
     }
     // Reject an explicit `version: undefined`. It is probably a bug, and must not default to the newest version.
     if (value === undefined) {
@@ -151,6 +151,6 @@ export function toAtomicBuffer(owner: string, argument: string, bytes: Uint8Arra
   if (!ArrayBuffer.isView(bytes) || bytes.BYTES_PER_ELEMENT !== 1) {
     throwInvalidField(owner, argument, bytes, 'a Uint8Array');
   }
-  // Wrap a plain Uint8Array, because `toObject` copies with `slice`, and `Buffer.slice` does not copy.
+  // Convert to a plain Uint8Array, because `toObject` relies on `slice` to copy, and `Buffer.slice` does not copy.
   return new AtomicBuffer(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Routes received messages of one schema to a handler per message, after checking them. */
+/** Validates received messages of one schema, and routes each to the handler for its message type. */
 import { AeronError, type AtomicBuffer, withFields } from '@aeron/core/internal-portable';
 import type { SbeFlyweight } from './flyweight.ts';
 import { toAtomicBuffer } from './plain-objects.ts';
 
-/** One message of a schema. */
+/** Describes one message type of a schema. */
 export interface SbeMessageRow<F extends SbeFlyweight = SbeFlyweight> {
   readonly templateId: number;
   /** First schema version that has the message. */
@@ -19,7 +19,7 @@ export interface SbeMessageRow<F extends SbeFlyweight = SbeFlyweight> {
 /** The messages of a schema by name. */
 export type SbeMessages = Readonly<Record<string, SbeMessageRow>>;
 
-/** A schema as data. */
+/** The runtime description of a schema. */
 export interface SbeSchema<M extends SbeMessages = SbeMessages> {
   readonly id: number;
   readonly version: number;
@@ -38,7 +38,7 @@ export interface SbeSchema<M extends SbeMessages = SbeMessages> {
 /** The class of the message with this name. */
 export type SbeMessageOf<M extends SbeMessages, Name extends keyof M> = InstanceType<M[Name]['Flyweight']>;
 
-/** A handler for each message that is of interest. A message is valid only during the call. */
+/** Handlers by message name, each optional. The message passed to a handler is valid only during the call. */
 export type SbeHandlers<M extends SbeMessages, Context, Result> = {
   readonly [Name in keyof M]?: (message: SbeMessageOf<M, Name>, context: Context) => Result;
 };
@@ -98,12 +98,12 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
   }
 
   /**
-   * Passes the message to its handler, and throws where `route` would skip a message or a field. Read stored state,
-   * such as a snapshot, with this method.
+   * Like `route`, but throws instead of skipping an unknown message or field. Use it to read stored state, such as a
+   * snapshot.
    *
    * @param bytes one message with its header.
    * @throws AeronError INVALID_MESSAGE as `route` does, and also for a message without a handler, or of a newer schema
-   * version; RangeError if `bytes` is not a Uint8Array.
+   *   version; RangeError if `bytes` is not a Uint8Array.
    */
   routeStrictly(bytes: Uint8Array, context: Context): Result {
     const buffer = toAtomicBuffer('SbeRouter', 'routeStrictly bytes', bytes);

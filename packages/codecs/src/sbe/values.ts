@@ -7,19 +7,19 @@ import type { AtomicBuffer } from '@aeron/core/internal-portable';
 
 const TWO_POW_32 = 2 ** 32;
 
-/** A signed 64-bit integer as a number, exact to 2^53. */
+/** Reads a signed 64-bit integer as a number, which is exact only up to 2^53. */
 export function getInt64Data(buffer: AtomicBuffer, offset: number, isLittleEndian: boolean): number {
   const high = buffer.view.getInt32(isLittleEndian ? offset + 4 : offset, isLittleEndian);
   return high * TWO_POW_32 + buffer.view.getUint32(isLittleEndian ? offset : offset + 4, isLittleEndian);
 }
 
-/** An unsigned 64-bit integer as a number, exact to 2^53. */
+/** Reads an unsigned 64-bit integer as a number, which is exact only up to 2^53. */
 export function getUint64Data(buffer: AtomicBuffer, offset: number, isLittleEndian: boolean): number {
   const high = buffer.view.getUint32(isLittleEndian ? offset + 4 : offset, isLittleEndian);
   return high * TWO_POW_32 + buffer.view.getUint32(isLittleEndian ? offset : offset + 4, isLittleEndian);
 }
 
-/** Writes a 64-bit integer, signed or not. A number is exact to 2^53. */
+/** Writes a signed or unsigned 64-bit integer. Pass a bigint for values beyond 2^53. */
 export function putInt64Data(
   buffer: AtomicBuffer,
   offset: number,
@@ -35,7 +35,7 @@ export function putInt64Data(
   buffer.view.setUint32(isLittleEndian ? offset : offset + 4, value - high * TWO_POW_32, isLittleEndian);
 }
 
-/** A 64-bit integer as a number if that is exact, and as a bigint otherwise. */
+/** Converts a bigint to a number if it is a safe integer, and otherwise returns it unchanged. */
 export function exactValue(value: bigint): number | bigint {
   const number = Number(value);
   return Number.isSafeInteger(number) ? number : value;
@@ -50,7 +50,7 @@ export function getExactInt64(buffer: AtomicBuffer, offset: number): number | bi
 /** How text of a fixed length is encoded. */
 export type FixedTextEncoding = 'ascii' | 'latin1' | 'utf8';
 
-/** Text that ends at the first zero byte, or where the field ends. */
+/** Reads a string that ends at the first zero byte, or at the end of the field. */
 export function getFixedText(
   buffer: AtomicBuffer,
   offset: number,

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * The counters of archives and of their clients: one row each. Type ids, labels and keys are those of Java Aeron.
- */
+/** The table of the counters of archives and their clients. Type ids, labels and keys match those of Java Aeron. */
 
 import type { AtomicBuffer } from '@aeron/core/internal';
 import type { CounterKind, CounterUnit } from './counter-kinds.ts';
@@ -138,7 +136,7 @@ export const ARCHIVE_COUNTERS = {
     label: 'Persistent Subscription State',
     key: 'none',
     kind: 'gauge',
-    doc: 'State of a PersistentSubscription: 12 reading the recording, 16 reading the live stream, 17 failed.',
+    doc: 'State of a PersistentSubscription: 12 = reading the recording, 16 = reading the live stream, 17 = failed.',
   },
   PERSISTENT_SUBSCRIPTION_JOIN_DIFFERENCE: {
     typeId: 115,
@@ -146,7 +144,7 @@ export const ARCHIVE_COUNTERS = {
     key: 'none',
     kind: 'gauge',
     unit: 'bytes',
-    doc: 'Bytes by which the live stream was ahead of the replay when a PersistentSubscription joined it. Before the first join, the value is the minimum int64.',
+    doc: 'Bytes by which the live stream was ahead of the replay when a PersistentSubscription joined the live stream. Before the first join, the value is the minimum int64.',
   },
   PERSISTENT_SUBSCRIPTION_LIVE_LEFT_COUNT: {
     typeId: 116,
@@ -175,7 +173,7 @@ export const ARCHIVE_COUNTERS = {
     kind: 'gauge',
     key: 'agent',
     unit: 'ms',
-    doc: "Time of an archive thread's last heartbeat. It stops advancing while the thread's disk syncs are stalled. Java Aeron has no such counter.",
+    doc: "Time of an archive thread's last heartbeat. The value stops advancing while the thread's disk syncs are stalled. Java Aeron has no such counter.",
   },
   REQUESTS: {
     typeId: 192,
@@ -249,5 +247,8 @@ export function readArchiveId(key: AtomicBuffer): bigint {
   return key.getBigInt64(0);
 }
 
-/** Precedes an error in the `STORAGE_LOW` label, from a failed recording until the next recording starts. */
+/**
+ * The text that precedes the error message in the `STORAGE_LOW` counter's label. The label has the error from when a
+ * recording fails until the next recording starts.
+ */
 export const RECORDING_FAILURE_MARK = ' recording failed: ';

@@ -23,8 +23,8 @@ export function putClientThread(
 ): void {
   const referenceId = BigInt.asIntN(64, (BigInt(pidNamespace) << 32n) | BigInt(threadId));
   const offset = counterOffset(heartbeatCounterId) + COUNTER_REFERENCE_ID_OFFSET;
-  // Store the id atomically, because the driver may read it at any time. If the driver saw only a part of the id, it
-  // would look for a thread that does not exist.
+  // Store the id atomically, because the driver may read it at any time. After a torn read, the driver would look for a
+  // thread that does not exist.
   counters.valuesBuffer.putBigInt64Release(offset, referenceId);
 }
 

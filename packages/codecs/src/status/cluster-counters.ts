@@ -8,7 +8,7 @@ import type { CounterKind, CounterUnit } from './counter-kinds.ts';
 
 export interface ClusterCounterRow {
   readonly typeId: number;
-  /** Start of the label. */
+  /** The text with which the counter's label starts. */
   readonly label: string;
   readonly kind: CounterKind;
   readonly unit?: CounterUnit;
@@ -18,7 +18,7 @@ export interface ClusterCounterRow {
   readonly owner: 'module' | 'service' | 'backup';
   /** The metric's name after the prefix `cluster_`. By default, it is derived from the row's name. */
   readonly metric?: string;
-  /** `none` if the counter's key does not hold a cluster id and a service id. */
+  /** `none` if the counter's key does not have the usual layout, with a cluster id and a service id. */
   readonly key?: 'none';
   readonly doc: string;
 }
@@ -53,7 +53,7 @@ export const CLUSTER_COUNTERS = {
     kind: 'gauge',
     unit: 'bytes',
     owner: 'module',
-    doc: 'Position up to which the log is committed. Services read no further.',
+    doc: 'Position up to which the log is committed. Services do not read beyond this position.',
   },
   RECOVERY_STATE: {
     key: 'none',
@@ -164,7 +164,7 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster standby snapshots received',
     kind: 'count',
     owner: 'module',
-    doc: 'Number of snapshots announced by standby nodes. Only with acceptStandbySnapshots.',
+    doc: 'Number of snapshots announced by standby nodes. The counter exists only if acceptStandbySnapshots is set.',
   },
   NODE_CONTROL_TOGGLE: {
     typeId: 233,
@@ -231,7 +231,7 @@ export const CLUSTER_COUNTERS = {
     label: 'cluster-session:',
     kind: 'gauge',
     owner: 'module',
-    doc: 'One counter per client. The value is the session id. The reference id is the id of the response publication.',
+    doc: 'Session id of a client. There is one counter per client, and its reference id is the id of the response publication.',
   },
   OPEN_SESSIONS: {
     typeId: 10_200,
@@ -245,7 +245,7 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster relayed sessions',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Number of sessions relayed for the connections of all gateways. They do not count towards `aeron.cluster.max.sessions`.',
+    doc: 'Number of client sessions that gateways relay to the cluster. They do not count towards `aeron.cluster.max.sessions`.',
   },
   CATCHUP_DISTANCE: {
     typeId: 10_201,
@@ -275,7 +275,7 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster skewed clocks',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Number of members whose wall clock differs from cluster time by 2 s or more. Only the leader counts them, and its log output names them.',
+    doc: 'Number of members whose wall clock differs from cluster time by 2 s or more. Only the leader updates this counter, and its log output names the members.',
   },
   THROTTLED_CALLERS: {
     typeId: 10_220,
@@ -290,7 +290,7 @@ export const CLUSTER_COUNTERS = {
     kind: 'gauge',
     unit: 'ns',
     owner: 'module',
-    doc: 'Estimated processing time of the requests that were admitted but not yet applied. Near 100 ms, the services are saturated.',
+    doc: 'Estimated processing time of the requests that were admitted but not yet applied. A value near 100 ms means that the services are saturated.',
   },
   REJECTED_MESSAGES: {
     typeId: 10_222,
@@ -305,14 +305,14 @@ export const CLUSTER_COUNTERS = {
     label: 'Cluster member disk level',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Disk pressure of the member: 0 if free space is at least the storage reserve; 1 if it is less, or too little for a repair; 2 if the disk is almost full.',
+    doc: 'Disk pressure of the member: 0 if free space is at least the storage reserve; 1 if it is below the reserve, or too small for a repair; 2 if the disk is almost full.',
   },
   CLUSTER_DISK_LEVEL: {
     typeId: 10_226,
     label: 'Cluster disk level',
     kind: 'gauge',
     owner: 'module',
-    doc: 'Disk pressure of the cluster, on the leader: at 1, requests that need disk space are rejected; at 2, only reads and deletions are accepted. The label names the members that are low on space.',
+    doc: 'Disk pressure of the cluster, as reported by the leader: at 1, requests that need disk space are rejected; at 2, only reads and deletions are accepted. The label names the members that are low on space.',
   },
   PROBLEMS: {
     typeId: 10_230,
@@ -430,18 +430,16 @@ export const CLUSTER_COUNTERS = {
 
 export type ClusterCounterName = keyof typeof CLUSTER_COUNTERS;
 
-/** Precedes the reasons in the label of a PROBLEMS counter. */
+/** In the label of a PROBLEMS counter, the text before the reasons why the member is not ready. */
 export const NOT_READY_MARK = ' not ready: ';
 
-/**
- * Extracts the reasons from the label of a PROBLEMS counter. While the label is rewritten, the reasons may be missing.
- */
+/** Extracts the reasons from the label of a PROBLEMS counter. They may be missing while the label is being updated. */
 export function problemInLabel(label: string): string {
   const index = label.indexOf(NOT_READY_MARK);
   return index < 0 ? 'its state is changing' : label.slice(index + NOT_READY_MARK.length);
 }
 
-// The names of the role, module state and election state values. A test checks them against the cluster package.
+// The names of the roles, module states and election states, by value. A test compares them with the cluster package.
 export const ROLE_NAMES = ['FOLLOWER', 'CANDIDATE', 'LEADER'];
 export const MODULE_STATE_NAMES = ['INIT', 'ACTIVE', 'SUSPENDED', 'SNAPSHOT', 'QUITTING', 'TERMINATING', 'CLOSED'];
 export const ELECTION_STATE_NAMES = [
@@ -467,7 +465,7 @@ export const ELECTION_STATE_NAMES = [
 
 /**
  * Whether a member is the leader, or has caught up with a leader. A suspended member counts as active, because it is
- * still part of the quorum. So a rolling restart may continue.
+ * still part of the quorum. It therefore does not block a rolling restart.
  */
 export function isMemberActive(moduleState: string | undefined, electionState: string | undefined): boolean {
   return electionState === 'CLOSED' && ['ACTIVE', 'SNAPSHOT', 'SUSPENDED'].includes(moduleState ?? '');

@@ -18,7 +18,7 @@ import { STREAM_COUNTER_KEY_MIN_LENGTH, StreamCounterKeyFlyweight } from './gene
 import { SYSTEM_COUNTER_KEY_BLOCK_LENGTH, SystemCounterKeyFlyweight } from './generated/system-counter-key.ts';
 import { formatVersionInfo } from './system-counters.ts';
 
-/** Maximum length that a join position adds to a label. */
+/** The maximum number of characters that appending a join position adds to a label. */
 const JOIN_POSITION_MAX_LENGTH = 20;
 const NO_POSITION = -1;
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads the keys of the driver's counters. The keys are written by another process, so an invalid key reads as
+ * Reads the keys of the driver's counters. Another process writes the keys, so they are validated. An invalid key gives
  * undefined.
  */
 import { type AtomicBuffer, MAX_COUNTER_KEY_LENGTH } from '@aeron/core/internal';
@@ -14,7 +14,7 @@ import { SystemCounterKeyFlyweight } from './generated/system-counter-key.ts';
 /** Key of a local socket address counter. */
 export interface LocalSocketAddressKey {
   readonly channelStatusId: number;
-  /** `ip:port` or `[ip6]:port`. Empty until bound. */
+  /** `ip:port` or `[ip6]:port`. Empty until the socket is bound. */
   readonly localSocketAddress: string;
 }
 

@@ -4,5 +4,5 @@
 /** A `count` only increases. A `gauge` can also decrease. */
 export type CounterKind = 'count' | 'gauge';
 
-/** Unit of the value in memory. */
+/** The unit in which the counter stores its value. */
 export type CounterUnit = 'bytes' | 'ns' | 'ms';

@@ -7,16 +7,16 @@
 import { widenStrings } from '@aeron/core/internal';
 import type { CounterKind, CounterUnit } from './counter-kinds.ts';
 
-/** Layout of the key: see tools/codegen/tables/status. `empty` and `index` belong to the name resolver. */
+/** The layout of a counter's key: see tools/codegen/tables/status. Only the name resolver uses `empty` and `index`. */
 export type CounterKeyKind = 'stream' | 'channel' | 'localSocketAddress' | 'heartbeat' | 'empty' | 'index';
 
 /** Who owns a counter. The counter's owner id is the id of a client, or 0 or -1 for the driver. */
 export type CounterOwner = 'client' | 'driver';
 
-/** A type of counter of streams, channels or clients. */
+/** Describes one type of stream, channel or client counter. */
 export interface DriverCounterRow {
   readonly typeId: number;
-  /** Start of the label. */
+  /** The text with which the counter's label starts. */
   readonly label: string;
   readonly key: CounterKeyKind;
   readonly owner: CounterOwner;
@@ -137,7 +137,7 @@ export const DRIVER_COUNTERS = /* @__PURE__ */ widenStrings({
     key: 'index',
     owner: 'driver',
     kind: 'gauge',
-    doc: '1 if the bootstrap neighbour is in use.',
+    doc: '1 if the name resolver is using this bootstrap neighbour.',
   },
   LOG_MEMORY: position(
     10_002,
@@ -151,7 +151,7 @@ export const SYSTEM_COUNTER_TYPE_ID = 0;
 /** First type id for counters of applications. Lower ids belong to Aeron. */
 export const FIRST_APPLICATION_COUNTER_TYPE_ID = 1000;
 
-/** The owners of the type ids below {@link FIRST_APPLICATION_COUNTER_TYPE_ID}. Both ends are inclusive. */
+/** The ranges of type ids below {@link FIRST_APPLICATION_COUNTER_TYPE_ID}, by component. Both ends are inclusive. */
 export const COUNTER_TYPE_RANGES: readonly { readonly from: number; readonly to: number; readonly owner: string }[] = [
   { from: 0, to: 99, owner: 'client and driver' },
   { from: 100, to: 199, owner: 'archive' },

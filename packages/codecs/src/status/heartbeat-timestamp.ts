@@ -40,6 +40,6 @@ export function isHeartbeatActive(counters: CountersReader, counterId: number, c
   const isOfClient =
     counters.getCounterTypeId(counterId) === TYPE_ID &&
     readHeartbeatKey(counters.getCounterKey(counterId)) === clientId;
-  fenceBeforeAcquire(); // check the state last: a freed counter's key would match client id 0
+  fenceBeforeAcquire(); // read the state last, because the zeroed key of a freed counter would match client id 0
   return isOfClient && counters.getCounterState(counterId) === CounterState.ALLOCATED;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A histogram of durations in counters. It has one counter for each bucket, and a last one for the sum. */
+/** A histogram of durations, stored in counters: one for each bucket, followed by one for the sum. */
 import { AtomicCounter, type CountersReader } from '@aeron/core/internal';
 
 const BOUNDS_NS = [0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 1000, 5000].map((ms) => ms * 1e6);

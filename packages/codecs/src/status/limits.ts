@@ -15,9 +15,9 @@ export interface LimitRow {
   readonly owner: LimitOwner;
   /** What is counted, as a plural noun. The noun appears in error messages and in the counter's label. */
   readonly resource: string;
-  /** The limit for one identity. */
+  /** The limit for one peer. Peers are distinguished by their `Identity`. */
   readonly perPeer?: LimitValue;
-  /** The limit for all identities together. */
+  /** The limit for all peers together. */
   readonly allPeers?: LimitValue;
   /** For a rate limit, the period after which the count resets. */
   readonly periodMs?: number;
@@ -38,8 +38,8 @@ export type LimitValue =
 const DEFAULT_QUOTA = '90 % of the limit for all peers, or 100 % for 127.0.0.1 and ::1';
 
 /**
- * The maximum length of the `clientInfo` of a connect request, which archive and cluster keep in memory. The clients of
- * both implementations send at most about 300 characters.
+ * The maximum length of `clientInfo` in a connect request, because the archive and the cluster keep it in memory. This
+ * implementation's clients and Java Aeron's send at most about 300 characters.
  */
 export const MAX_CLIENT_INFO_LENGTH = 1024;
 
@@ -74,8 +74,8 @@ export const LIMITS = {
       fallback: 'the minimum of 1g and half of the memory budget',
     },
     doc:
-      'Above half of the limit, streams stop growing and reuse their pages, which costs CPU time. Near the limit, large messages to the peer are delayed. ' +
-      'At the limit, new streams are rejected, and accepted streams keep flowing. An image uses at most four times the bytes that it received.',
+      'Above half of the limit, log buffers reuse their pages instead of allocating more, which costs CPU time. Near the limit, large messages to the peer are delayed. ' +
+      'At the limit, new streams are rejected, and accepted streams keep flowing. The memory of an image is at most four times the bytes that it received.',
   },
   PAGE_TABLES: {
     owner: 'driver',
@@ -101,13 +101,13 @@ export const LIMITS = {
     perPeer: 1024,
     allPeers: 8192,
     periodMs: 1000,
-    doc: 'Frames of further streams are ignored. Their senders resend them. A rejected stream counts as eight new streams.',
+    doc: 'Frames of further streams are ignored. Their senders resend them. A stream that the driver rejects counts as eight new streams.',
   },
   FEEDBACK: {
     owner: 'driver',
     resource: 'feedback bytes per received byte',
     perPeer: 3,
-    doc: "An image's status messages and NAKs are deferred until the address responds to a handshake or a round-trip measurement.",
+    doc: "An image's status messages and NAKs are deferred until the source address responds to a handshake or a round-trip measurement.",
   },
   UNSOLICITED_SETUPS: {
     owner: 'driver',
@@ -129,7 +129,7 @@ export const LIMITS = {
     perPeer: 20,
     allPeers: 200,
     periodMs: 10_000,
-    doc: 'Further rejections are only counted. The driver sends no error frame for them, and does not write them to the error log.',
+    doc: 'Further rejected streams only increment a counter. The driver sends no error frame for them, and does not write them to the error log.',
   },
   CONTROL_SESSIONS: {
     owner: 'archive',
@@ -172,7 +172,7 @@ export const LIMITS = {
     resource: 'bytes of incomplete requests',
     perPeer: 1024 * 1024,
     allPeers: 32 * 1024 * 1024,
-    doc: "The peer's requests are assembled one at a time. A request that is too large for its term length closes its image. At the limit for all peers, the archive closes the image with the largest buffer of the peer that uses the most memory.",
+    doc: "The peer's requests are assembled one at a time. A request that is too large for its term length closes its image. At the limit for all peers, the archive picks the peer that uses the most memory, and closes its image with the largest buffer.",
   },
   POSITION_WAITS: {
     owner: 'archive',
@@ -207,21 +207,21 @@ export const LIMITS = {
       fallback: 'unlimited for 127.0.0.1 and ::1, otherwise the maximum of 200 and twice this setting,',
     },
     periodMs: 4000,
-    doc: "The peer's further connect requests are dropped if another peer has a session, or if they would be rejected anyway, because each response needs a publication. This implementation's client retries. A request counts once per 16 MiB of the term length of its responses.",
+    doc: "Each response needs a publication, so the peer's further connect requests are dropped if another peer has a session, or if they would be rejected anyway. This implementation's client retries. A request counts once per 16 MiB of the term length of its responses.",
   },
   INGRESS_ASSEMBLY: {
     owner: 'module',
     resource: 'bytes of incomplete messages',
     perPeer: 32 * 1024 * 1024,
     allPeers: { fallback: 'the maximum of 1/4 of the heap and 64m' },
-    doc: "The peer's messages are assembled one at a time. A message that is too large for its term length closes its image. At the limit for all peers, the member closes the image with the largest buffer of the peer that uses the most memory.",
+    doc: "The peer's messages are assembled one at a time. A message that is too large for its term length closes its image. At the limit for all peers, the member picks the peer that uses the most memory, and closes its image with the largest buffer.",
   },
   CONSENSUS_ASSEMBLY: {
     owner: 'module',
     resource: 'bytes of incomplete consensus messages',
     perPeer: 1024 * 1024,
     allPeers: 32 * 1024 * 1024,
-    doc: "The peer's consensus messages are assembled one at a time. At the limit for all peers, the member closes the image with the largest buffer of the peer that uses the most memory. Any host can reach the consensus channel if the members have no keys.",
+    doc: "The peer's consensus messages are assembled one at a time. At the limit for all peers, the member picks the peer that uses the most memory, and closes its image with the largest buffer. Any host can reach the consensus channel if the members have no keys.",
   },
   MODULE_WARNINGS: {
     owner: 'module',

@@ -6,10 +6,10 @@ import { ChannelEndpointStatus, DRIVER_COUNTERS } from './driver-counters.ts';
 
 const TYPE_ID = DRIVER_COUNTERS.SEND_LOCAL_SOCKET_ADDRESS.typeId;
 
-/** Maximum length of an address with port. */
+/** The maximum length of an `address:port` string. */
 const MAX_BOUND_ADDRESS_LENGTH = 53;
 
-/** Offset in the key at which the driver writes the address of a bound channel. */
+/** The offset in the counter's key at which the driver writes the length-prefixed address of a bound channel. */
 export const BOUND_ADDRESS_LENGTH_KEY_OFFSET = 4;
 
 /** @throws RangeError when the address does not fit into the key. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tracks the quota of each peer for one resource that has a row in `LIMITS`. Check the quota before the resource is
+ * Tracks each peer's usage of one resource that has a row in `LIMITS`. Check the quota before the resource is
  * allocated. See docs/internals/transport.md#limits-for-peers. docs/reference/LIMITS.md compares the three kinds of
  * quotas.
  */
@@ -12,7 +12,7 @@ import { LIMITS, type LimitName, type LimitRow, type LimitValue } from './limits
  * waste memory, so limiting them gains nothing.
  */
 const TRUSTED_PATTERN = /^(member|local):/;
-/** Stricter than `isLoopback`: only these two addresses are exempt from the limit for one peer. */
+/** The loopback addresses that can be exempt from the per-peer limit. `isLoopback` matches more than these two. */
 const QUOTA_EXEMPT_ADDRESS = /^address:(127\.0\.0\.1|::1)$/;
 const DEFAULT_FRACTION = 0.9;
 const STANDARD_TERM_LENGTH = 16 * 1024 * 1024;
@@ -37,9 +37,8 @@ export function quotaBoundsOf(capacity: number, perPeer: number | undefined): Pe
 }
 
 /**
- * Returns how many ordinary streams a stream with this term length counts as. Larger terms count more, because the
- * number of garbage collections that mapping a log triggers grows with the log's length
- * (docs/internals/transport.md#memory-of-logs).
+ * Returns how many streams with 16 MiB terms this stream counts as. Larger terms count more, because mapping a larger
+ * log buffer triggers more garbage collections (docs/internals/transport.md#memory-of-logs).
  */
 export function streamWeight(termLength: number): number {
   return Math.max(Math.ceil(termLength / STANDARD_TERM_LENGTH), 1);
@@ -87,8 +86,7 @@ export class PeerQuotas {
   }
 
   /**
-   * Consumes one unit from a rate limit. A rate limit is a limit whose row has `periodMs`. The unit is released when
-   * the period ends.
+   * Consumes one unit of a rate limit (a row with `periodMs`). All usage is reset when the period ends.
    *
    * @returns whether the limit allowed the unit to be consumed.
    */
@@ -107,11 +105,11 @@ export class PeerQuotas {
   }
 
   /**
-   * Checks amounts against the limits, for a caller that keeps track of the amounts itself. A rejection is counted. The
-   * rejection message omits values that change, so that the error log stores the message only once.
+   * Checks totals against the limits, for a caller that tracks the usage itself. Increments the rejection counter if a
+   * limit is exceeded. The rejection message omits the current usage, so that the error log can deduplicate it.
    *
-   * @param peerTotal the total amount that the identity would hold afterwards.
-   * @returns the rejection message; undefined if the limit allows the amounts.
+   * @param peerTotal the peer's usage if the request were accepted.
+   * @returns the rejection message; undefined if the totals are within the limits.
    */
   rejection(identity: string, peerTotal: number, requestedTotal = peerTotal): MessageText | undefined {
     const isExempt = this.#exemptsLoopback && QUOTA_EXEMPT_ADDRESS.test(identity);
@@ -129,7 +127,7 @@ export class PeerQuotas {
   }
 
   /**
-   * Acquires an amount without checking the limit, for a cost that can no longer be rejected. Pass a negative amount to
+   * Acquires an amount without checking the limit, for usage that it is too late to reject. Pass a negative amount to
    * release what was acquired.
    */
   forceAcquire(identity: string, amount = 1): void {
@@ -146,7 +144,7 @@ export class PeerQuotas {
     this.forceAcquire(identity, -amount);
   }
 
-  /** Counts a rejection that the caller made. */
+  /** Increments the rejection counter, for a request that the caller itself rejected. */
   countRejection(): void {
     this.#counter.increment();
   }

@@ -26,7 +26,7 @@ export interface PublicationErrorFrame {
   readonly receiverId: bigint;
   /** The receiver's group tag, or -1 if it has none. */
   readonly groupTag: bigint;
-  /** The number of the error code. */
+  /** The numeric error code. */
   readonly errorCodeValue: number;
   readonly errorCode: ErrorCodeName;
   readonly errorMessage: string;
@@ -34,7 +34,7 @@ export interface PublicationErrorFrame {
   readonly sourceAddress: SourceAddress | undefined;
 }
 
-/** Converts a received message. @param message validated by the caller. */
+/** Converts a received message to a frozen object. @param message must already be validated. */
 export function publicationErrorFrame(message: PublicationErrorFrameFlyweight): PublicationErrorFrame {
   return Object.freeze({
     registrationId: message.registrationId,

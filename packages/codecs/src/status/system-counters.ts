@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The counters that every driver has exactly once, one row each. A row's index serves as the system counter id, as the
- * counter id and as the registration id. The driver appends its threading mode, thresholds or version to some labels.
+ * The driver-wide counters, one row each. A row's index serves as the system counter id, as the counter id and as the
+ * registration id. The driver appends its threading mode, thresholds or version to some labels.
  */
 
 import { type CountersReader, widenStrings } from '@aeron/core/internal';
@@ -119,7 +119,7 @@ export const SYSTEM_COUNTERS = /* @__PURE__ */ widenStrings([
     name: 'FLOW_CONTROL_OVER_RUNS',
     label: 'Flow control over runs',
     kind: 'count',
-    doc: 'Number of packets beyond the receiver window, which are dropped. The sender ignores flow control, or the sender and the receiver use different window sizes.',
+    doc: 'Number of packets dropped because they are beyond the receiver window. Either the sender ignores flow control, or the sender and the receiver use different window sizes.',
   },
   {
     id: 14,
@@ -161,7 +161,7 @@ export const SYSTEM_COUNTERS = /* @__PURE__ */ widenStrings([
     name: 'UNBLOCKED_PUBLICATIONS',
     label: 'Unblocked Publications',
     kind: 'count',
-    doc: 'Number of messages left incomplete by a publisher that died or was suspended. The driver replaced them with padding.',
+    doc: 'Number of messages left incomplete by a publisher that crashed or stalled. The driver replaced them with padding.',
   },
   {
     id: 20,
@@ -387,7 +387,7 @@ export const SECURITY_COUNTERS = {
   },
   replayed: {
     label: 'Security: replayed datagrams',
-    doc: 'Number of duplicate datagrams and reflected handshakes dropped.',
+    doc: 'Number of datagrams dropped because they were duplicates, or handshakes of this driver that were sent back to it.',
   },
   sessionless: {
     label: 'Security: datagrams without session',
@@ -403,7 +403,7 @@ export const SECURITY_COUNTERS = {
   },
   throttled: {
     label: 'Security: throttled handshakes',
-    doc: 'Number of handshakes that were dropped, or got a cookie reply, because too many arrived.',
+    doc: 'Number of handshakes that were dropped, or got a cookie challenge in reply, because the handshake rate was too high.',
   },
 } as const;
 

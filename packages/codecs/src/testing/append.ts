@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** For tests: appends that return the stream position after the appended data. */
+/** For tests: wrappers of the append functions that return the stream position after the appended data. */
 import {
   seekTail,
   tailPosition,

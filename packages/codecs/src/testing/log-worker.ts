@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** For tests: a thread that appends to a shared log as fast as the limit allows. */
+/** For tests: a thread that appends to a shared log as fast as the position limit allows. */
 
 import { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/internal-testing';
@@ -18,7 +18,7 @@ import {
 } from './append.ts';
 import { messageLength, putMessage, wrapTestLog } from './test-log.ts';
 
-/** The data of such a thread. */
+/** The `workerData` of a thread that runs `runLogWorker`. */
 export interface LogWorkerData {
   readonly memory: SharedArrayBuffer;
   /**
@@ -36,7 +36,7 @@ export interface LogWorkerData {
 
 const READY_COUNT_INDEX = 2;
 
-/** Appends all messages, or stops early. */
+/** Appends all messages. Returns early if an append fails while the stop flag is set. */
 export function runLogWorker(data: LogWorkerData): void {
   const log = new PublicationLog(wrapTestLog(data.memory, data.termLength));
   if (data.isExclusive) {
@@ -97,8 +97,7 @@ function commitClaim(log: PublicationLog, position: number, source: AtomicBuffer
 }
 
 /**
- * Waits until all threads are ready. Threads take long to load, so otherwise the first would be done before the last
- * starts.
+ * Waits until all threads are ready. Threads start slowly, so the first could otherwise finish before the last starts.
  */
 function waitForOthers(control: Int32Array, producerCount: number): void {
   let readyCount = Atomics.add(control, READY_COUNT_INDEX, 1) + 1;

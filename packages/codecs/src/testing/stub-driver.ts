@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Writes the file of a driver with the counters that a test needs. No driver runs. */
+/** Writes a CnC file with the counters that a test needs, without running a driver. */
 import {
   AtomicBuffer,
   CONSUMER_HEARTBEAT_OFFSET,

@@ -29,7 +29,9 @@ export function readableFrameLength(termBuffer: AtomicBuffer, offset: number): n
 }
 
 export class TermReader {
-  /** Offset at which the next read continues. After an error of the handler, this is after the failed frame. */
+  /**
+   * The offset at which the next read continues. If the handler threw, this is just after the frame that it was given.
+   */
   offset = 0;
 
   /**

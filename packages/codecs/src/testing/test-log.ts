@@ -195,8 +195,8 @@ export function checkMessage(message: Uint8Array, expectedSequences: number[]): 
   return producer;
 }
 
-// For tests: creates and initialises log files in one step. Drivers can't use this, because one of their agents creates
-// a log and another initialises it.
+// For tests: creates and initialises log files in one step. The driver can't use this, because it does the two steps in
+// different agents.
 
 /**
  * Creates the file of a new log and initialises its metadata.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Keeps a channel valid for Java Aeron, which does not know the duration units `m`, `h` and `d` (ADR 249). */
+/** Rewrites the durations in a channel URI for Java Aeron, which does not know the units `m`, `h` and `d` (ADR 249). */
 import { formatDurationNs, parseDurationNs } from '@aeron/core/internal';
 import { URI_PARAMETERS } from './uri-parameters.ts';
 
@@ -11,7 +11,7 @@ const LONG_DURATION = /^\d+[mhd]$/i;
 const FLOW_CONTROL_TIMEOUT = /(?<=,t:)[^,]*/g;
 const CHANNEL_FIELD = /(channel|destination)$/i;
 
-/** Writes `linger=1m` as `linger=60s`, and leaves everything else as it is. */
+/** Rewrites durations, such as `linger=1m` to `linger=60s`. The rest of the channel is unchanged. */
 function withAeronUnits(channel: string): string {
   return channel.replace(PARAMETER_PATTERN, (parameter, separator: string, name: string, value: string) => {
     if (name === 'fc') {
@@ -28,7 +28,7 @@ function inAeronUnits(duration: string): string {
 }
 
 /**
- * Applies `withAeronUnits` to each field of a message that holds a channel.
+ * Applies `withAeronUnits` to each channel field of a message.
  * @returns `fields` itself if no field has changed.
  */
 export function channelsWithAeronUnits<Fields extends object>(fields: Fields): Fields {

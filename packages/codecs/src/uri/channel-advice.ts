@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Detects common mistakes in channels that are still valid, and that a driver therefore accepts. Pure functions. */
+/** Pure functions that detect common mistakes in channel URIs. Such URIs are valid, so a driver accepts them. */
 import { isLoopbackEndpoint, nearestName } from '@aeron/core/internal';
 import { URI_PARAMETERS } from './uri-parameters.ts';
 
 const KNOWN_NAMES: readonly string[] = Object.values(URI_PARAMETERS).map(({ name }) => name);
-/** Shorter parameter names are never reported as misspelt, because any two short names look similar. */
+/** Names below this length are never reported as misspelt, because any two short names look similar. */
 const MIN_MISSPELT_LENGTH = 6;
 const IPV4_GROUP = /^((?:22[4-9]|23\d)\.\d+\.\d+\.)(\d+)(:\d+)$/;
 const NO_SECOND_ADDRESS = /^(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1?\]):|:0$/;
@@ -63,14 +63,14 @@ export function connectionAdvice(channel: string, side?: Side): string {
   const parameters = parseParametersLeniently(channel);
   const causes = channel.startsWith('aeron:udp')
     ? CAUSES.flatMap((cause) => cause(parameters, side) || [])
-    : ['Both ends of this channel must use the same media driver, so compare their aeron.dir'];
+    : ['The publisher and the subscriber of this channel must use the same media driver, so compare their aeron.dir'];
   return causes.map((cause) => `. ${cause}`).join('');
 }
 
 /**
- * Returns a hint for a sender that gets no response from a possibly multi-homed receiver, or undefined if that can't be
- * the cause. A socket bound to 0.0.0.0 may respond from a different address than the one that was contacted, and the
- * sender's connected socket drops such responses.
+ * Returns a hint for a sender that gets no response, in case the receiver's host has several IP addresses. Returns
+ * undefined if that can't be the cause. A socket bound to 0.0.0.0 may respond from a different address than the one
+ * that was contacted, and the sender's connected socket drops such responses.
  */
 export function secondAddressAdvice(endpoint: string): string | undefined {
   return endpoint === '' || isMulticastGroup(endpoint) || NO_SECOND_ADDRESS.test(endpoint)
@@ -78,15 +78,12 @@ export function secondAddressAdvice(endpoint: string): string | undefined {
     : `If the receiver listens on 0.0.0.0, and ${endpoint} is a secondary address of its machine, such as a floating IP, its responses come from a different address. In that case, set aeron.driver.connect=false in the sender's media driver`;
 }
 
-/**
- * The names of parameters that drivers ignore. Such a parameter may be defined by the application, or by a later
- * version.
- */
+/** Returns the parameter names in `channel` that drivers ignore. The application or a later version may define them. */
 export function unknownParameters(channel: string): string[] {
   return Object.keys(parseParametersLeniently(channel)).filter((name) => !KNOWN_NAMES.includes(name));
 }
 
-/** One line for each unknown parameter that differs from a known one by only a letter or two. */
+/** Returns a warning for each unknown parameter whose name differs from a known one by only a letter or two. */
 export function misspeltParameterNotices(channel: string): string[] {
   return unknownParameters(channel).flatMap((name) => {
     const suggestion = name.length < MIN_MISSPELT_LENGTH ? undefined : nearestName(name, KNOWN_NAMES);

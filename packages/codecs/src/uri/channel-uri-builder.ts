@@ -30,7 +30,7 @@ import {
 /** Media and parameters of a channel. Sizes (bytes) and durations (ns) can also be strings such as `64k` and `5s`. */
 export type ChannelUriOptions = {
   readonly media: 'udp' | 'ipc';
-  /** `aeron-spy` reads a publication of the same driver. */
+  /** `aeron-spy` makes a subscription read a UDP publication of the same driver directly from shared memory. */
   readonly prefix?: 'aeron-spy' | '' | undefined;
 } & { readonly [K in UriParameterKey]?: UriParameterInput<K> | undefined };
 
@@ -59,8 +59,8 @@ export function channelUri(options: ChannelUriOptions): string {
 }
 
 /**
- * Returns the parameter if called without an argument. A value sets the parameter, null removes it, and a ChannelUri
- * provides the value to copy.
+ * The builder's getter and setter for one parameter. Without an argument, it returns the value. Pass a value to set the
+ * parameter, null to remove it, or a ChannelUri to copy the value from that URI.
  */
 export interface ParameterMethod<K extends UriParameterKey, Self> {
   (): UriParameterValue<K> | undefined;
@@ -247,13 +247,13 @@ for (const key of URI_PARAMETER_KEYS) {
 
 /**
  * Creates channel URIs step by step. Each parameter has a method, which returns the value if called without an
- * argument. A value as the argument sets the parameter, null removes the parameter, and a ChannelUri provides the value
- * to copy. The order of the parameters in the URI is fixed.
+ * argument. Pass a value to set the parameter, null to remove it, or a ChannelUri to copy the value from that URI. The
+ * order of the parameters in the URI is fixed.
  *
  * @source aeron-client/ChannelUriStringBuilder
  */
 export interface ChannelUriStringBuilder extends Omit<ParameterMethods<ChannelUriStringBuilder>, 'tags'> {
-  /** `aeron-spy`, or empty. */
+  /** Returns the prefix: `aeron-spy`, or an empty string. */
   prefix(): string;
   /**
    * Sets the prefix.
@@ -262,7 +262,7 @@ export interface ChannelUriStringBuilder extends Omit<ParameterMethods<ChannelUr
    * @throws AeronError INVALID_ARGUMENT unless the prefix is `aeron-spy` or empty.
    */
   prefix(prefix: string | ChannelUri | null): this;
-  /** `udp` or `ipc`. */
+  /** Returns the media: `udp` or `ipc`, or undefined if it is not set. */
   media(): string | undefined;
   /** Sets the media. @throws AeronError INVALID_ARGUMENT unless the media is `udp` or `ipc`. */
   media(media: string | ChannelUri): this;
@@ -277,9 +277,9 @@ export interface ChannelUriStringBuilder extends Omit<ParameterMethods<ChannelUr
   tags(channelTag: bigint | number | null, entityTag: bigint | number | null): this;
   /** Uses the session id of the publication with this tag. */
   taggedSessionId(tag: bigint | number | null): this;
-  /** Whether the session id is a tag. */
+  /** Whether `session-id` holds the tag of another publication (`tag:N`) instead of a session id. */
   isSessionIdTagged(): boolean;
-  /** Changes whether the session id is a tag. */
+  /** Sets whether `session-id` holds the tag of another publication (`tag:N`) instead of a session id. */
   isSessionIdTagged(isTagged: boolean): this;
   /**
    * Sets `fc=tagged`: the slowest receiver with `groupTag` limits the sender. The publication is connected if there are
@@ -297,7 +297,7 @@ export interface ChannelUriStringBuilder extends Omit<ParameterMethods<ChannelUr
   minFlowControl(minGroupSize: number | null, timeout: string | null): this;
   /** Makes a publication start at `position`. */
   initialPosition(position: number, initialTermId: number, termLength: number): this;
-  /** Removes everything. */
+  /** Removes the prefix, the media and all parameters. */
   clear(): this;
   /** Checks the parameters. @throws AeronError INVALID_ARGUMENT if they contradict each other. */
   validate(): this;
@@ -306,9 +306,9 @@ export interface ChannelUriStringBuilder extends Omit<ParameterMethods<ChannelUr
   toString(): string;
 }
 
-/** See the interface of the same name. */
+/** The constructor of the channel URI builder. The interface of the same name documents its methods. */
 export const ChannelUriStringBuilder = Builder as unknown as {
-  /** Starts with the parameters of `initial`, or with none. */
+  /** Creates a builder. If `initial` is given, the builder starts with the values of that URI. */
   new (initial?: string | ChannelUri): ChannelUriStringBuilder;
 };
 
@@ -355,7 +355,7 @@ function invalidArgument(message: MessageText): AeronError {
 
 // Reads the parameters of a channel URI as typed values and checks their bounds. These functions have no side effects.
 
-/** Typed parameters of a URI, by the names that they have in code. */
+/** The typed parameters of a URI, keyed by option name (`termLength`) instead of URI name (`term-length`). */
 export type ChannelParams = { readonly [K in UriParameterKey]?: UriParameterValue<K> };
 
 /**
@@ -373,7 +373,7 @@ export function uriParameter<K extends UriParameterKey>(uri: ChannelUri, key: K)
 /** Keys of the parameters that are `true` or `false`. */
 type FlagKey = { [K in UriParameterKey]: UriParameterValue<K> extends boolean ? K : never }[UriParameterKey];
 
-/** Reads a boolean as drivers do: only the exact string `true` is true. */
+/** Reads a boolean parameter as media drivers do: only the exact string `true` is true. */
 export function uriFlag(uri: ChannelUri, key: FlagKey, defaultValue: boolean): boolean {
   const text = uri.get(URI_PARAMETERS[key].name);
   return text === undefined ? defaultValue : text === 'true';
@@ -422,9 +422,10 @@ type StartKey = 'initialTermId' | 'termId' | 'termOffset' | 'termLength';
 type StartParams = { readonly [K in StartKey]?: number | undefined };
 
 /**
- * Checks the three parameters that define where a stream starts. Either all three or none must be given.
+ * Checks `init-term-id`, `term-id` and `term-offset`, which define where a stream starts. Either all three or none must
+ * be given.
  *
- * @returns the problem, or undefined.
+ * @returns an error message, or undefined if they are valid.
  */
 export function startPositionProblem(start: StartParams): MessageText | undefined {
   const { initialTermId, termId, termOffset, termLength } = start;

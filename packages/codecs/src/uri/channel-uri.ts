@@ -17,13 +17,13 @@ import { invalidUri } from './parameter-kinds.ts';
 /** Maximum length of a URI in characters. */
 export const MAX_URI_LENGTH = 4095;
 
-/** Prefix of channels that read a publication of the same driver. */
+/** The prefix of a spy channel, which reads a UDP publication of the same driver from shared memory. */
 export const SPY_QUALIFIER = 'aeron-spy';
 /** Media of UDP channels. */
 export const UDP_MEDIA = 'udp';
 /** Media of channels within one machine. */
 export const IPC_MEDIA = 'ipc';
-/** The value of a missing tag. */
+/** The value that `ChannelUri.getTag` returns when there is no tag. */
 export const INVALID_TAG = -1n;
 
 const SCHEME = 'aeron';
@@ -78,7 +78,7 @@ export class ChannelUri {
     return new ChannelUri(prefix, media, parseParameters(uri, queryStart + 1));
   }
 
-  /** Returns the channel with this session id. */
+  /** Returns `channel` with its `session-id` parameter set to `sessionId`. */
   static addSessionId(channel: string, sessionId: number): string {
     checkArgument('sessionId', sessionId, Expect.int32);
     const uri = ChannelUri.parse(channel);
@@ -101,7 +101,7 @@ export class ChannelUri {
     return uri.toString();
   }
 
-  /** Returns the channel with a different alias. Removes the alias if `transform` returns nothing. */
+  /** Returns `channel` with its alias replaced by the result of `transform`. An empty result removes the alias. */
   static transformAlias(channel: string, transform: (alias: string | undefined) => string | undefined): string {
     checkArgument('transform', transform, Expect.function);
     const uri = ChannelUri.parse(channel);
@@ -138,7 +138,7 @@ export class ChannelUri {
   }
 
   /**
-   * Returns a destination with a different endpoint. It has the media and the interface of the channel, but no other
+   * Returns a destination URI for `endpoint`. It copies the media and the interface from `channel`, but no other
    * parameters.
    */
   static createDestinationUri(channel: string, endpoint: string): string {
@@ -167,7 +167,7 @@ export class ChannelUri {
     return ChannelUri.parse(channel).hasControlModeResponse;
   }
 
-  /** `aeron-spy`, or empty. */
+  /** The prefix: `aeron-spy`, or an empty string. */
   get prefix(): string {
     return this.#prefix;
   }
@@ -208,7 +208,7 @@ export class ChannelUri {
     return this.#media === IPC_MEDIA;
   }
 
-  /** Whether the channel reads a publication of the same driver. */
+  /** Whether this is a spy channel, which reads a UDP publication of the same driver from shared memory. */
   get isSpy(): boolean {
     return this.#prefix === SPY_QUALIFIER;
   }
@@ -353,7 +353,7 @@ export class ChannelUri {
     return `${prefix}${AERON_PREFIX}${this.#media}${parameters === '' ? '' : `?${parameters}`}`;
   }
 
-  /** See `checkDuplicatePackage`. @internal */
+  /** Lets `checkDuplicatePackage` recognize an instance from another copy of this package. @internal */
   get [Symbol.for('aeron.class')](): string {
     return 'ChannelUri';
   }
@@ -376,7 +376,7 @@ function parseParameters(uri: string, start: number): Map<string, string> {
     if (barInKey >= 0) {
       throw invalidUri(
         uri,
-        withFields`'|' ends a parameter without a value at index ${at + barInKey}, key=${keyText.slice(0, barInKey)}`,
+        withFields`parameter has no value before the '|' at index ${at + barInKey}, key=${keyText.slice(0, barInKey)}`,
       );
     }
     if (keyEnd < 0) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The kinds of values that channel parameters have. A kind parses text, accepts values from an application, checks
- * bounds, and formats values.
+ * The value types of channel parameters, such as size or duration. Each `ParameterKind` parses URI text, validates
+ * values from an application, and formats values.
  */
 import {
   AeronError,
@@ -72,7 +72,7 @@ export function text(): ParameterKind<string> {
   return { name: 'text', parse: accept, accept, format: (value) => value };
 }
 
-/** One of the given words. */
+/** A parameter whose value is one of `words`. */
 export function choice<const W extends string>(...words: W[]): ParameterKind<W> {
   const accept = (input: string) =>
     words.find((word) => word === input) ?? new ParameterProblem(`must be one of ${words.join(', ')}`);
@@ -113,7 +113,7 @@ export function int32(bounds: Bounds = {}): ParameterKind<number> {
 export function int64(): ParameterKind<bigint, bigint | number> {
   const accept = (input: bigint | number) => {
     if (typeof input !== 'bigint' && !Number.isSafeInteger(input)) {
-      return new ParameterProblem('must be an integer; pass a bigint above 2^53');
+      return new ParameterProblem('must be an integer; for values above 2^53, pass a bigint');
     }
     const value = BigInt(input);
     return value >= INT64_MIN && value <= INT64_MAX ? value : new ParameterProblem('must be a 64-bit number');
@@ -169,7 +169,7 @@ export function duration(): ParameterKind<number, number | string> {
   };
 }
 
-/** A 32-bit number or the given word. */
+/** A parameter whose value is a 32-bit integer, or the literal `word`. */
 export function int32Or<const W extends string>(word: W): ParameterKind<number | W> {
   const number = int32();
   return {
@@ -201,7 +201,7 @@ export function idOr<const W extends string>(word: W, min: number): ParameterKin
   };
 }
 
-/** A session id, or a reference to the session of a tagged publication. */
+/** A session id, or `tag:N` for the session id of the publication with tag N. */
 export type SessionIdValue = number | `tag:${bigint}`;
 
 export function sessionId(): ParameterKind<SessionIdValue, SessionIdValue | string> {
@@ -234,7 +234,6 @@ function wholeNumber(input: string): number {
 
 // The error for a channel URI that can't be used.
 
-/** Maximum length of the URI quoted in an error message. */
 const MAX_QUOTED_LENGTH = 256;
 
 /** An INVALID_URI error: the problem, then the URI. Long URIs are truncated. */

@@ -66,7 +66,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'control-mode',
     kind: choice('manual', 'dynamic', 'response'),
     sides: 'PS',
-    doc: 'How the publication finds its destinations: added by the application (manual), or by receivers that connect to control (dynamic).',
+    doc: 'How the publication finds its destinations: the application adds them (manual), or receivers connect to the control address (dynamic).',
   },
   mtu: {
     name: 'mtu',
@@ -97,7 +97,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'session-id',
     kind: sessionId(),
     sides: 'PS',
-    doc: 'Session id of the publication, or the only session that the subscription reads. tag:N: the session id of the publication with this tag.',
+    doc: 'Session id of the publication, or the only session that the subscription reads. Use tag:N for the session id of the publication with tag N.',
   },
   ttl: {
     name: 'ttl',
@@ -174,13 +174,13 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'rcv-backlog',
     kind: size(),
     sides: 'S',
-    doc: 'Maximum bytes by which the receiver window may grow, to buffer data for subscribers or to cover data in flight on a high-latency path. Window and backlog together are at most half a term. Applies only to the static window. Java Aeron ignores it. A cluster sets it for its log.',
+    doc: 'Maximum bytes by which the receiver window may grow, to buffer data for subscribers or to cover data in flight on a high-latency path. Window and backlog together are at most half a term. Applies only to static congestion control. Java Aeron ignores it. A cluster sets it for its log.',
   },
   mediaReceiveTimestampOffset: {
     name: 'media-rcv-ts-offset',
     kind: int32Or('reserved'),
     sides: 'S',
-    doc: 'Offset for the receive timestamp of the network stack. Only supported by the C driver.',
+    doc: 'Offset in the message at which the driver writes the receive timestamp from the network stack. Only supported by the C driver.',
   },
   channelReceiveTimestampOffset: {
     name: 'channel-rcv-ts-offset',
@@ -204,7 +204,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'response-correlation-id',
     kind: idOr('prototype', -1),
     sides: 'P',
-    doc: 'On a response publication: the correlation id of the image that carries the requests. On a request publication: the registration id of the response subscription. The value prototype only keeps the port open.',
+    doc: 'On a response publication: the correlation id of the image that carries the requests. On a request publication: the registration id of the response subscription. With the value prototype, the publication only keeps its port open.',
   },
   nakDelay: {
     name: 'nak-delay',
@@ -234,7 +234,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'max-resend',
     kind: int32({ min: 1, max: 256 }),
     sides: 'P',
-    doc: 'Maximum number of concurrent retransmits to a group.',
+    doc: 'Maximum number of concurrent retransmits to a group of receivers.',
   },
   streamId: {
     name: 'stream-id',
@@ -270,7 +270,7 @@ export const URI_PARAMETERS = /* @__PURE__ */ widenStrings({
     name: 'peer-images',
     kind: int32({ min: 1 }),
     sides: 'S',
-    doc: 'Maximum number of concurrent images per peer in the subscription. An image counts once per 16 MiB of term length. Further streams are rejected, except those from 127.0.0.1 and ::1. A cluster sets it for its ingress.',
+    doc: 'Maximum number of concurrent images per peer in the subscription. Each 16 MiB of term length counts as one image. Further streams are rejected, except those from 127.0.0.1 and ::1. A cluster sets it for its ingress.',
   },
   pathId: {
     name: 'path-id',

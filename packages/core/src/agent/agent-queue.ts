@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Queues that carry commands from one agent to another. `ThreadLocalQueue` connects agents of one thread, the ring
- * queue in agent-queues.ts connects agents of different threads. Commands must be plain data, so that both work.
+ * Queues that carry commands from one agent to another. `ThreadLocalQueue` connects agents in one thread. The ring
+ * queue in agent-queues.ts connects agents in different threads. Commands must be plain data, so that they work with
+ * both queues.
  */
 import type { Job } from './schedule.ts';
 
@@ -88,7 +89,7 @@ export class AgentOutbox<Command> {
   readonly #backlog: Command[] = [];
   #job: Job | undefined = undefined;
 
-  /** @param onFailedOffer called for each offer to a full queue, to count it. */
+  /** @param onFailedOffer called whenever an offer fails because the queue is full, so that failures can be counted. */
   constructor(proxy: AgentProxy<Command>, onFailedOffer?: () => void) {
     this.#proxy = proxy;
     this.#onFailedOffer = onFailedOffer;
@@ -100,8 +101,8 @@ export class AgentOutbox<Command> {
   }
 
   /**
-   * Registers the job that calls `flush`. After each failed offer, that job is made to poll, because no signal
-   * indicates when the queue has free space again.
+   * Registers the job that calls `flush`. After a failed offer, the outbox switches that job to polling, because
+   * nothing signals when the queue has free space again.
    */
   registerRetryJob(job: Job): void {
     this.#job = job;
@@ -129,7 +130,7 @@ export class AgentOutbox<Command> {
     return count;
   }
 
-  /** Removes and returns the waiting commands, for when the other agent is gone. */
+  /** Removes and returns the unsent commands. Use it when the receiving agent has stopped. */
   takeUnsent(): Command[] {
     return this.#backlog.splice(0);
   }

@@ -15,11 +15,11 @@ import { NO_WAIT_QUEUE, type WaitQueue } from '../wake/wait-queue.ts';
 import { type AgentInbox, type AgentProxy, ThreadLocalQueue } from './agent-queue.ts';
 import type { Job } from './schedule.ts';
 
-/** `Contents` maps the name of each queue to the type of its commands. */
+/** Gives access to queues by name. `Contents` maps the name of each queue to the type of its commands. */
 export interface AgentQueues<Contents> {
-  /** The sending end. Call it once per queue. */
+  /** Returns the sending end of the named queue. Call it once per queue. */
   proxy<N extends keyof Contents>(name: N): AgentProxy<Contents[N]>;
-  /** The receiving end. Call it once per queue. */
+  /** Returns the receiving end of the named queue. Call it once per queue. */
   inbox<N extends keyof Contents>(name: N): AgentInbox<Contents[N]>;
 }
 
@@ -92,7 +92,7 @@ export function createQueueMemory(): SharedArrayBuffer {
   return new SharedArrayBuffer(RECORDS_LENGTH + RING_BUFFER_TRAILER_LENGTH);
 }
 
-/** The sending end. Create it in one thread only. */
+/** The sending end of a queue between two threads. Create it in one thread only. */
 export class RingQueueProxy<Command> implements AgentProxy<Command> {
   readonly #ring: OneToOneRingBuffer;
   readonly #waitQueue: WaitQueue;
@@ -115,7 +115,7 @@ export class RingQueueProxy<Command> implements AgentProxy<Command> {
   }
 }
 
-/** The receiving end. Create it in one thread only. */
+/** The receiving end of a queue between two threads. Create it in one thread only. */
 export class RingQueueInbox<Command> implements AgentInbox<Command> {
   readonly #ring: OneToOneRingBuffer;
   readonly #waitQueue: WaitQueue;

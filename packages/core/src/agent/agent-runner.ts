@@ -13,8 +13,8 @@ import { AgentInvoker, type AgentInvokerOptions } from './agent-invoker.ts';
 import { IDLE_CONTINUE, IDLE_YIELD, type IdleStrategy } from './idle-strategy.ts';
 
 /**
- * The limits of a slice of duty cycles, after which the runner yields to the event loop. Reading the clock takes time,
- * so the runner reads it only every few duty cycles.
+ * The runner yields to the event loop after a slice: at most this many duty cycles, or this much time. Reading the
+ * clock is costly, so the runner reads it only every few duty cycles.
  */
 const SLICE_PASSES = 128;
 const SLICE_NS = 200_000;
@@ -23,15 +23,14 @@ const PASSES_PER_CLOCK_READ = 8;
 /** The minimum timer delay of an event loop. */
 const TIMER_RESOLUTION_NS = 1_000_000;
 /**
- * The number of consecutive parks below the timer resolution that the runner replaces with yields, so that an agent
- * that has just become idle reacts fast. After that the runner uses the shortest timer, so that an idle agent does not
- * spin.
+ * A park (sleep) that is shorter than the timer resolution is replaced with a yield, up to this many times in a row, so
+ * that a recently active agent reacts fast. After that the runner uses the shortest timer, to avoid spinning.
  */
 const SHORT_PARKS_AS_YIELDS = 12;
 
 export interface AgentRunnerOptions extends AgentInvokerOptions {
   readonly idleStrategy: IdleStrategy;
-  /** A signal to this sleeper ends a park of the runner early. */
+  /** A signal to this sleeper wakes the runner before its idle time has passed. */
   readonly sleeper?: Sleeper | undefined;
 }
 
@@ -81,7 +80,7 @@ export class AgentRunner {
     return this.#invoker.isClosed;
   }
 
-  /** Starts the agent, once. Returns after the agent's `onStart`. The first duty cycle runs later. */
+  /** Starts the agent. Call it only once. Returns after the agent's `onStart`, and before its first duty cycle. */
   startOnEventLoop(loop: EventLoopOptions): void {
     assert(
       !this.#invoker.isStarted && !this.isClosed,
@@ -200,7 +199,7 @@ export class AgentRunner {
     this.#handle = scheduler.soon(this.#slice, this.#keepAlive);
   }
 
-  /** Runs a step that throws only if the error handler throws. Such an error stops the runner. */
+  /** Runs `step`, which throws only if the error handler itself throws. Such an error stops the runner. */
   #runGuarded(step: () => void): void {
     try {
       step();

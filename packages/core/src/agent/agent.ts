@@ -4,7 +4,7 @@ import type { Schedule } from './schedule.ts';
 
 /** A part of an application that does its work in short duty cycles. */
 export interface Agent {
-  /** Name of the role in this process, e.g. `driver-conductor`. */
+  /** The name of the agent's role in this process, such as `driver-conductor`. */
   readonly roleName: string;
   /** Called once before the first `doWork`. */
   onStart?(): void;
@@ -15,7 +15,7 @@ export interface Agent {
    * @throws AgentTerminationError to terminate the agent.
    */
   doWork(): number;
-  /** @internal The schedule that `doWork` runs. The runner asks the schedule when the next duty cycle is due. */
+  /** @internal The schedule that `doWork` runs. It tells the runner when the next duty cycle is needed. */
   readonly schedule?: Schedule | undefined;
   /** Whether the agent waits for promises. If so, its thread must not block the event loop. Default false. */
   readonly needsEventLoop?: boolean;

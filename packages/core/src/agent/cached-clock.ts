@@ -11,16 +11,16 @@ import type { DutyCycleTracker } from './duty-cycle-tracker.ts';
 const COARSE_STEP_NS = 1_000_000;
 
 /**
- * The time of the current duty cycle, wrapped in an object for calls in hot loops. V8 would allocate a bare number for
- * each call. The object changes in every duty cycle, so do not retain the object as a timestamp.
+ * The time of the current duty cycle. It is wrapped in an object, because V8 would allocate a plain number each time a
+ * hot loop passes it to a function. The object is updated in every duty cycle, so do not keep it as a timestamp.
  */
 export interface CycleTime {
   readonly ns: number;
 }
 
 /**
- * The writable form of CycleTime. It is a class, because V8 would share the field types of an object literal with all
- * other literals that have the same fields.
+ * The writable form of CycleTime. It is a class so that it has its own hidden class in V8. An object literal would
+ * share its field types with all other literals that have the same fields.
  */
 class MutableTime implements CycleTime {
   ns = 0;
@@ -48,8 +48,8 @@ export class CachedClock implements Clock {
   }
 
   /**
-   * Returns a time that is up to a millisecond behind `nanoTime`. Use this time for frequent calls to user-supplied
-   * strategies, which take a bare number.
+   * Returns a time that is up to a millisecond behind `nanoTime`. Passing it does not allocate, so use it for frequent
+   * calls to user-supplied strategies, which take a plain number.
    */
   coarseNanoTime(): number {
     if (this.#coarseNs === undefined || this.#now.ns - this.#coarseNs >= COARSE_STEP_NS) {

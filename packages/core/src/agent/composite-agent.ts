@@ -18,8 +18,8 @@ export class CompositeAgent implements Agent {
 
   /**
    * @param roleName default: the names of the agents, as in `[a,b]`.
-   * @param platform pass a platform if every agent has a `Schedule`. A duty cycle then runs only the agents that are
-   * due.
+   * @param platform pass a platform if every agent has a `Schedule`. A duty cycle then runs only the agents that have
+   *   work.
    */
   constructor(
     agents: readonly Agent[],

@@ -18,7 +18,7 @@ export interface CountedErrorHandlerOptions {
   readonly errorCounter?: { readonly isClosed: boolean; increment(): unknown } | undefined;
   /** Gets each error after it was recorded. */
   readonly delegate?: ErrorHandler | undefined;
-  /** Prints errors that do not fit into the log, and all errors after `close`. */
+  /** Prints errors that do not fit into the error log, and all errors after `close`. */
   readonly print: (text: string) => void;
 }
 
@@ -28,12 +28,12 @@ export class CountedErrorHandler {
   /** Handles one error. The function needs no `this`, so it can be passed as a callback. */
   readonly onError: ErrorHandler;
   /**
-   * Like `onError`, for an error caused by a remote caller. The error log is never emptied, so each caller may use only
-   * half of the space that other callers have left. Beyond that share, the caller's errors are only counted and passed
+   * Like `onError`, for an error caused by a remote caller. The error log is never emptied, so each caller's quota is
+   * half of the space that other callers have not used. Beyond its quota, a caller's errors are only counted and passed
    * to the delegate.
    */
   readonly onCallerError: (error: Error, caller: string) => void;
-  /** The error messages caused by callers, and their bytes. The length of the error log bounds both collections. */
+  /** The logged messages that remote callers caused, and the bytes per caller. The error log's size bounds both. */
   readonly #callerMessages = new Set<string>();
   readonly #lengthByCaller = new Map<string, number>();
   #callersLength = 0;
@@ -70,7 +70,7 @@ export class CountedErrorHandler {
 
   /**
    * Adds an error message's size to the caller's usage of the error log. A duplicate adds nothing.
-   * @returns whether the message fits into the caller's share.
+   * @returns whether the message fits into the caller's quota.
    */
   #tryCharge(caller: string, text: string, errorLog: DistinctErrorLog): boolean {
     if (this.#callerMessages.has(text)) {

@@ -9,22 +9,22 @@ import type { AtomicCounter } from '../counters/atomic-counter.ts';
 export interface StallCounters {
   /** Longest duty cycle, in ns. */
   readonly maxCycleTime: AtomicCounter;
-  /** Number of duty cycles above the threshold. */
+  /** The number of duty cycles that took longer than `cycleTimeThresholdNs`. */
   readonly cycleTimeThresholdExceededCount: AtomicCounter;
   readonly cycleTimeThresholdNs: number;
-  /** Called after each duty cycle above the threshold. */
+  /** Called after each duty cycle that took longer than `cycleTimeThresholdNs`. */
   readonly onStall?: ((durationNs: number) => void) | undefined;
 }
 
 /**
- * Normally a duty cycle is reported only if it is the longest so far. A duty cycle above this duration is always
- * reported, because the maximum counter may have been reset.
+ * Normally a duty cycle is reported only if it is the longest so far. One that exceeds this duration is always
+ * reported, because the `maxCycleTime` counter may have been reset.
  */
 const LONG_CYCLE_NS = 1_000_000;
 
 /** @source aeron-driver/DutyCycleTracker, aeron-driver/DutyCycleStallTracker */
 export class DutyCycleTracker {
-  /** Callers can skip reporting a duty cycle up to this duration, because the report would change nothing. */
+  /** Callers need not report a duty cycle of at most this duration, because the report would change no counter. */
   reportThresholdNs = 0;
   private readonly stalls: StallCounters | undefined;
   private timeOfLastUpdateNs = 0;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Idle strategies determine what a runner does between two duty cycles. A strategy only returns a decision. The runner
- * executes the decision, because a worker thread may block to park, whereas an event loop must not.
+ * executes the decision, because a worker thread can park (sleep) by blocking, but an event loop must use a timer.
  *
  * @hot
  */
@@ -26,7 +26,7 @@ export interface IdleStrategy {
   reset(): void;
 }
 
-/** Always returns the same decision when idle: noop, spin, yield and the sleeping strategies. */
+/** An idle strategy that always makes the same decision when idle. It implements noop, spin, yield and sleep. */
 export class FixedIdleStrategy implements IdleStrategy {
   readonly alias: string;
   private readonly decision: number;
@@ -126,7 +126,7 @@ export const ControllableIdle = { NOT_CONTROLLED: 0, NOOP: 1, BUSY_SPIN: 2, YIEL
 const CONTROLLABLE_PARK_NS = 1_000;
 
 /**
- * Idles in the way that the value of a counter selects, so that an operator can change the strategy of a running agent.
+ * An idle strategy that a counter's value selects, so that an operator can change the strategy of a running agent.
  * Parks by default.
  *
  * @source agrona/ControllableIdleStrategy

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Resources that are checked at each timer tick of their agent and removed once they report their end of life. An error
- * in one resource is reported and does not affect the others.
+ * Resources that their agent checks at each timer tick, and removes once `hasReachedEndOfLife` is true. An error in one
+ * resource is reported and does not affect the others.
  */
 
 import { isAeronError, toError } from '@aeron/base/internal';
@@ -12,7 +12,7 @@ export interface ManagedResource {
   /** Called once per timer tick. */
   onTimeEvent?(nowNs: number, nowMs: number): void;
   readonly hasReachedEndOfLife: boolean;
-  /** Releases what the resource holds. Called once, after it was removed from its list. */
+  /** Frees the resource. Called once, after the resource was removed from its list. */
   close(): void;
 }
 

@@ -23,7 +23,7 @@ import type { DutyCycleTracker } from './duty-cycle-tracker.ts';
 /** The states of a job. Each determines how soon the job must run again. */
 const IDLE = 0;
 const POLLING = 1;
-/** The state of a job that polls because its producer does not signal new work. */
+/** The state of a job that must poll, because its source of work sends no wake-up signals. */
 const UNSIGNALLED = 2;
 const DUE = 3;
 const CLOSED = 4;
@@ -49,18 +49,18 @@ export interface JobOptions {
   /** Jobs of lower stages run first; default 0. Use small numbers. */
   readonly stage?: number;
   /**
-   * Whether the job stays due after a run in which it did work; default true. If false, the job must wake itself when
+   * Whether the job runs again after a run in which it did work; default true. If false, the job must wake itself when
    * it leaves work unfinished.
    */
   readonly repeats?: boolean;
   /**
-   * Set this if new work for the job, such as data on a socket, causes a wake-up only under the idle strategy `wake`.
-   * In a thread with any other idle strategy, the job then polls.
+   * Set this if the job's source of work, such as a socket, sends wake-ups only under the idle strategy `wake`. With
+   * any other idle strategy, the job then polls.
    */
   readonly needsWakeUps?: boolean;
-  /** Whether the new job is idle until it is woken, instead of being due immediately; default false. */
+  /** Whether the new job stays idle until it is woken, instead of running in the next pass; default false. */
   readonly startsIdle?: boolean;
-  /** A nested schedule that the job's `doWork` runs. The job is due whenever the nested schedule is due. */
+  /** A nested schedule that the job's `doWork` runs. The job runs whenever the nested schedule has a job to run. */
   readonly inner?: Schedule | undefined;
 }
 
@@ -96,13 +96,13 @@ class Stage {
 }
 
 /**
- * A part of an agent that a schedule runs. A new job is due. All fields except `isWatching` are maintained by the
- * schedule.
+ * A part of an agent that a schedule runs. A new job is runnable. Only the schedule may write the fields, except for
+ * `isWatching`.
  */
 export class Job {
   /**
-   * Whether the job watches its wait queues. While this is false, the wait queues are not armed again, do not wake the
-   * job, and do not make the job poll. `hasUnarmedQueue` then shows whether the job may have missed a signal.
+   * Whether the job watches its wait queues. While this is false, its wait queues are not re-armed, do not wake it, and
+   * do not make it poll. `hasUnarmedQueue` then shows whether the job may have missed a signal.
    */
   isWatching = true;
   /** The earliest time passed to `wakeAt` that is still in the future. */
@@ -114,7 +114,7 @@ export class Job {
   timerIndex = -1;
   state = IDLE;
   next: Job | undefined = undefined;
-  /** Whether a wait queue of the job is not armed. If this is still true during a run, the job polls. */
+  /** Whether one of the job's wait queues is not armed (set up to signal it). If arming fails, the job polls. */
   hasUnarmedQueue = false;
   isWokenBySweep = false;
   watches: readonly JobWatch[] = [];
@@ -150,7 +150,7 @@ export class Job {
       counts[state] = (counts[state] as number) + 1;
       job.state = state;
       if (schedule.isRunning) {
-        return; // The outer job is notified at the end of the pass.
+        return; // `#notifyOuter` wakes the outer job at the end of the pass.
       }
       job = schedule.outer;
       if (job === undefined) {
@@ -171,7 +171,7 @@ export class Job {
    * Requests a run at this time. Only the earliest time is kept, so call this method again in each run. On a hot path,
    * compare with `deadlineNs` first, because passing a large number can allocate.
    *
-   * @param slackNs how late the run may be. Deadlines with the same slack share their wake-ups.
+   * @param slackNs how late the run may be. Timers with the same slack are coalesced.
    */
   wakeAt(deadlineNs: number, slackNs = 0): void {
     const { schedule } = this;
@@ -260,17 +260,11 @@ export class Schedule implements JobWork {
   /** The time of the current pass. */
   readonly now: CycleTime;
   readonly watches: WatchSet | undefined;
-  /**
-   * A callback that the runner sets. The schedule calls this callback when a job needs a pass before the time that was
-   * last reported to the runner.
-   */
+  /** A callback that the runner sets. It is called when a job needs to run before the runner's idle time ends. */
   onWake: (() => void) | undefined = undefined;
   /** The runner sets this after a long park, so that the park is not measured as part of a duty cycle. */
   hasParked = true;
-  /**
-   * How often a job found work in a run that only the periodic sweep, which wakes all jobs, had triggered. Each case is
-   * a lost or missing wake-up.
-   */
+  /** The number of lost wake-ups: runs in which a job found work, although only the periodic sweep had woken it. */
   missedWakeUpCount = 0;
   /**
    * The job of an outer schedule that runs this schedule. This field, `isRunning` and `counts` are public only for the
@@ -325,8 +319,8 @@ export class Schedule implements JobWork {
   }
 
   /**
-   * Whether any job is due or polls. This getter, `nextDeadlineNs` and `nextSweepNs` serve a runner that keeps one
-   * timer over many passes.
+   * Whether any job is runnable or polling. This getter, `nextDeadlineNs` and `nextSweepNs` are for a runner that
+   * reuses one timer across passes.
    */
   get isDue(): boolean {
     const { counts } = this;
@@ -342,9 +336,9 @@ export class Schedule implements JobWork {
   }
 
   /**
-   * Adjusts an interval that starts in this pass by at most `slackNs`, so that it ends at a multiple of twice the
-   * slack. Periodic jobs then share wake-ups, and wake the thread half as often as with `wakeAt` alone. A polling
-   * thread keeps the exact interval.
+   * Rounds an interval that starts in this pass by at most `slackNs`, so that it ends at a multiple of twice the slack.
+   * This coalesces the timers of periodic jobs, which then wake the thread half as often as with `wakeAt` alone. In a
+   * polling thread, the interval is returned unchanged.
    */
   alignedNs(intervalNs: number, slackNs: number): number {
     const periodNs = 2 * slackNs;
@@ -356,7 +350,7 @@ export class Schedule implements JobWork {
   }
 
   /**
-   * Lets a simulation stop the passes of this agent between two stages, as an operating system stops a thread
+   * Lets a simulation preempt this agent between two stages of a pass, as an operating system preempts a thread
    * (docs/internals/testing.md#simulation). Call this method for each agent that can have a dedicated thread. The call
    * has no effect on a real platform.
    *
@@ -505,8 +499,7 @@ export class Schedule implements JobWork {
     if (watches?.isWoken === true) {
       watches.isScanDue = true;
       if (watches.probe !== undefined && nowNs >= this.#probeNs) {
-        // Allow the next periodic check (`probe`) after half its interval already, because a timer of the event loop
-        // can fire early.
+        // Allow the next `probe.check()` after only half its interval, because event loop timers can fire early.
         this.#probeNs = nowNs + watches.probe.intervalNs / 2;
         watches.probe.check();
       }
@@ -531,7 +524,9 @@ export class Schedule implements JobWork {
     }
   }
 
-  /** Runs the jobs that are in the stage now. Then rotates the remaining jobs, so that each gets to run first. */
+  /**
+   * Runs the jobs that are queued in the stage now. Then rotates the queue, so that the jobs take turns to run first.
+   */
   #runJobs(stage: Stage): number {
     const { counts, watches, now } = this;
     const { first } = stage;
@@ -596,8 +591,8 @@ export class Schedule implements JobWork {
   }
 
   /**
-   * Schedules one more run of the job after a short delay. A producer may have published a message without a fence, and
-   * that message may not be visible yet. See `WaitQueue`.
+   * Schedules one more run of the job after a short delay. A producer may have published a message without a memory
+   * fence, and that message may not be visible yet. See `WaitQueue`.
    */
   #scheduleRecheck(job: Job): void {
     job.wakeAt(this.#platform.clock.nanoTime() + STORE_DELAY_NS, NS_PER_MS);
@@ -646,7 +641,7 @@ export class Schedule implements JobWork {
     job.deadlineNs = NEVER;
   }
 
-  /** Puts a job into the heap, starting at a free index. */
+  /** Inserts a job into the timer heap at the vacant slot `freeIndex`, and sifts it up or down. */
   #insertTimer(job: Job, freeIndex: number): void {
     const timers = this.#timers;
     let index = freeIndex;

@@ -4,12 +4,13 @@ import { AeronError, formatDurationNs, isAeronError, type MessageText, withField
 import type { Clock } from '../platform/platform.ts';
 
 /**
- * A task is work with many steps that is polled and never blocks. It is written as a generator, which yields the name
- * of its current step whenever the task has to wait. This lets sequential code run inside the duty cycles of any agent.
+ * A task is a coroutine: a multi-step operation that is polled and never blocks. It is written as a generator, which
+ * yields the name of its current step whenever the task has to wait. This lets sequential code run inside the duty
+ * cycles of any agent.
  */
 export type Task<Result, Step extends string = string> = Generator<Step, Result, void>;
 
-/** Yields until `probe` returns something. */
+/** Yields until `probe` returns a value other than undefined or null, and returns that value. */
 export function* until<Result, Step extends string>(
   step: Step,
   probe: () => Result | undefined | null,

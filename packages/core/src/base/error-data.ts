@@ -58,9 +58,9 @@ export function errorFromData(data: ErrorData): Error {
   return error;
 }
 
-// The text of an error for an error log: name, message and stack, also of its causes.
+// Formats an error for an error log: the name, message and stack of the error and of each of its causes.
 
-/** The maximum number of errors in one text. A chain of causes can be long or circular. */
+/** The maximum number of errors to format from one chain of causes, which can be long or circular. */
 const MAX_ERRORS = 16;
 
 export function errorText(error: Error): string {
@@ -92,8 +92,8 @@ function formatErrorChain(thrown: unknown, seen: Set<unknown>): string {
 }
 
 /**
- * Formats one error without its causes. Only the frames are taken from `error.stack`, because the first line of the
- * stack has the name of the class that captured the stack.
+ * Formats one error without its causes. The first line of `error.stack` is not used, because it has the name of the
+ * class that captured the stack, which can differ from `error.name`.
  */
 function formatSingleError(error: Error): string {
   const frames = truncateMiddle(error.stack ?? '')

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The kinds of argument that are objects from the Aeron packages, or that implement one of their interfaces. */
+/** Argument validators for the objects of the Aeron packages, and for implementations of their interfaces. */
 import { Expect } from '@aeron/base/internal';
 
 export const ExpectObject = {

@@ -44,9 +44,9 @@ export const FORMATS = {
 } as const satisfies Record<string, Format>;
 
 /**
- * The formats of data inside recordings, and the formats whose positions are replicated state. Their format headers are
- * stored apart from the data, in the member's state file and in a backup's manifest, so a starting member checks the
- * headers before writing anything.
+ * The formats of data inside recordings, and of files whose byte positions are part of the replicated state. Their
+ * format headers are stored separately, in the member's state file and in a backup's manifest, so that a starting
+ * member can check them before it writes anything.
  */
 export const REPLICATED_FORMATS: readonly Format[] = [
   FORMATS.serviceFile,
@@ -93,8 +93,8 @@ export function checkFormatVersion(format: Format, foundVersion: number, locatio
 }
 
 /**
- * Returns the format version of text that users write or copy. After any comments, such text starts with
- * `MAGIC-VERSION`. Text without that prefix has version 1.
+ * Returns the format version of text that users edit or copy, such as a peers file or a key. After any comments, such
+ * text starts with `MAGIC-VERSION`. Text without that prefix has version 1.
  */
 export function parseFormatVersion({ magic }: Format, text: string): number {
   const firstWord = /^[ \t\uFEFF]*([^#\s][^\s:+]*)/m.exec(text)?.[1] ?? '';

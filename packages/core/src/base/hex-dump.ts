@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Formats bytes as a table with sixteen columns and their characters beside them, as Java Aeron does. */
+/** Formats bytes as a hex dump, with 16 bytes per row and their ASCII characters beside them, as Java Aeron does. */
 
 const COLUMNS = 16;
 const RULE = `+--------+${'-'.repeat(49)}+${'-'.repeat(COLUMNS)}+`;

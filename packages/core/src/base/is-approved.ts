@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Asks user code for a permission, and denies the permission if that code fails. */
+/** Calls a user-supplied permission check, and denies the permission if the check fails. */
 import { AeronError, toError, withFields } from '@aeron/base/internal';
 
 /**
  * Returns true only if `check` returns `true`. If `check` throws, or returns a promise or anything else that is not a
  * boolean, the permission is denied and the problem is reported to `onError`.
  *
- * @param callbackName the name of the user code in that report.
+ * @param callbackName the name of the user's callback, for the error message.
  */
 export function isApproved(callbackName: string, check: () => unknown, onError: (error: Error) => void): boolean {
   try {
@@ -14,7 +14,7 @@ export function isApproved(callbackName: string, check: () => unknown, onError: 
     if (typeof result === 'boolean') {
       return result;
     }
-    // An unhandled rejection would crash the process.
+    // The result may be a promise. Handle its rejection, which would otherwise crash the process.
     Promise.resolve(result).catch((error) => onError(toError(error)));
     const type = Object.prototype.toString.call(result);
     onError(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Clients and drivers that belong to the process instead of a module, so that a hot reload does not open duplicates.
- * See docs/internals/transport.md#waiting-in-a-client.
+ * Keeps clients and drivers in global state instead of module state, so that a hot reload does not open duplicates. See
+ * docs/internals/transport.md#waiting-in-a-client.
  */
 import {
   AeronError,
@@ -30,7 +30,7 @@ export interface OpenOnce<Value> {
   /**
    * Closes the resources in reverse order. A later `get` opens them again.
    *
-   * @throws the first error of a resource, after all were closed.
+   * @throws the first error from closing a resource, after all resources were closed.
    */
   close(): Promise<void>;
 }
@@ -77,7 +77,7 @@ export function openOnce<Value>(
   const entries = shared[ENTRIES];
 
   async function openAfter(previous: Entry | undefined, resources: OpenResource[]): Promise<Value> {
-    // The previous resources may hold a directory or a port that the new ones need.
+    // Close the previous resources first, because they may hold a directory or a port that the new ones need.
     await (previous && closeEntry(previous).catch(report));
     try {
       return await open((resource) => {

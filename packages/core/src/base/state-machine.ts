@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A state with a table of allowed transitions. The resource that owns the state changes the state only through
- * `transition`, so a forbidden transition throws immediately.
+ * A state machine with a table of allowed transitions. The state changes only through `transition`, so a forbidden
+ * transition throws immediately.
  */
 import { assert } from '@aeron/base/internal';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Tables that map the names of fields in the code to their names in a file. The compiler requires a row for each field.
- * Renaming a field therefore changes only the key in the table, and no new field enters a file format unnoticed.
+ * So renaming a field in the code does not change the file format, and a new field can't enter the format unnoticed.
  */
 
 type Leaf = string | number | bigint | boolean | null | undefined | Uint8Array;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The version of the software. All packages have the same one. */
+/** The version of this implementation. All packages have the same version. */
 
 declare const AERON_BUILD_COMMIT: string | undefined;
 
-/** Version of all packages. A test compares it with their manifests. */
+/** The version of all packages. A test checks that it matches each `package.json`. */
 export const VERSION = '0.1.0';
 
 /** The version as numbers: `[major, minor, patch]`. */

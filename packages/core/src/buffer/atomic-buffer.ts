@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The class for all access to shared memory: bytes with plain, ordered and atomic access. All fields are set once, in
- * the same order, so that all instances have the same shape for V8.
+ * All shared memory is accessed through this class, with plain, ordered or atomic operations. Its fields are set once,
+ * in a fixed order, so that all instances share one V8 hidden class.
  *
  * Integers are little-endian, as on the wire and in shared files. Plain access uses a DataView, which checks bounds and
  * needs no alignment. Ordered and atomic access needs a naturally aligned address, and throws a RangeError for any
@@ -36,10 +36,10 @@ const NO_VIEWS = {
 const ATOMIC_ALIGNMENT = 8;
 const INSPECTED_BYTES = 16;
 const STRING_HEADER_BYTES = 4;
-/** Offsets are int32, as in Java Aeron. Wrap larger memory in parts. */
+/** Offsets are int32, as in Java Aeron. Use several buffers for a larger memory region. */
 const MAX_CAPACITY = 0x7fffffff;
 
-/** Memory that can be wrapped. */
+/** Memory that an `AtomicBuffer` can wrap. */
 export type BytesLike = ArrayBufferView | ArrayBufferLike;
 
 // The initial values of the fields tell V8 their types, which saves type checks when they are read.
@@ -53,12 +53,12 @@ export class AtomicBuffer implements Int64Views, CopyViews {
   /** Length in bytes. */
   readonly capacity: number = 0;
   /**
-   * Number of bytes that ordered access can reach: all, or none if the memory does not start at a multiple of 8.
+   * The number of bytes available for ordered access: `capacity` if the memory is 8-byte aligned, otherwise 0.
    *
    * @internal
    */
   readonly wordCapacity: number = 0;
-  /** A copy of `bytes.buffer`, because V8 needs a call to read that property. @internal */
+  /** Caches `bytes.buffer`, because reading that property costs a call in V8. @internal */
   readonly memory: ArrayBufferLike = NO_BYTES;
   /** Same as `bytes.byteOffset`. @internal */
   readonly memoryOffset: number = 0;
@@ -236,12 +236,14 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     );
   }
 
-  /** Plain load as a number, exact up to 2^53. Does not tear. `offset` must be a multiple of 8. */
+  /**
+   * Plain load of an int64 as a number, exact up to 2^53. Never reads a torn value. `offset` must be a multiple of 8.
+   */
   getInt64(offset: number): number {
     return loadInt64(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8));
   }
 
-  /** Like `getInt64`, but stores the result in `target[0]`, which avoids the allocation of a large number. */
+  /** Like `getInt64`, but stores the result in `target[0]`, so V8 need not allocate a heap number for it. */
   getInt64Into(offset: number, target: Float64Array): void {
     loadInt64Into(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8), target);
   }
@@ -301,7 +303,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     store(this.bigInt64, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8), value);
   }
 
-  /** Like `compareAndSetInt64`, with all 64 bits. Allocates. */
+  /** Like `compareAndSetInt64`, but takes bigints, so all 64 bits are exact. Allocates. */
   compareAndSetBigInt64(offset: number, expected: bigint, value: bigint): boolean {
     return (
       compareExchange(
@@ -428,7 +430,7 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     return STRING_HEADER_BYTES + length;
   }
 
-  /** @cold See `checkDuplicatePackage`. @internal */
+  /** @cold Lets `checkDuplicatePackage` recognise an instance from another copy of this package. @internal */
   get [Symbol.for('aeron.class')](): string {
     return 'AtomicBuffer';
   }
@@ -441,9 +443,9 @@ export class AtomicBuffer implements Int64Views, CopyViews {
   }
 }
 
-// Throws for an unaligned offset. Each method inlines the alignment test, because a call is slow until V8 has optimised
-// the caller. That test also rejects fractions and values beyond 31 bits, which the shift could turn into a valid
-// index.
+// Throws for an unaligned offset. Each method inlines the alignment check, because a function call is slow until V8 has
+// optimised the caller. The check also rejects fractions and offsets beyond 31 bits, which `>>` could otherwise turn
+// into a valid index.
 function throwUnaligned(offset: number, alignment: number): never {
   throw new RangeError(`offset is not aligned: offset=${offset} alignment=${alignment}`);
 }

@@ -29,12 +29,12 @@ export interface CopyViews {
  */
 const HAS_FAST_COPY = Number.parseInt(globalThis.process?.versions?.node, 10) >= 22;
 /**
- * Up to this length, a loop over aligned words is faster than a native copy call. On Node 20, the loop takes 91 ns
- * instead of 114 ns for 1344 bytes.
+ * Up to this length, a loop over aligned words is faster than a native copy call. For 1344 bytes on Node 20, the loop
+ * takes 91 ns and the call 114 ns.
  */
 const SHORT_ALIGNED_LENGTH = HAS_FAST_COPY ? 512 : 2048;
 const SHORT_UNALIGNED_LENGTH = 128;
-/** At or above this length, a whole array is copied with `set`. */
+/** A copy of an entire source buffer uses `set` if it has at least this many bytes. */
 const BULK_COPY_MIN_BYTES = 256;
 /** Up to this length, an array is copied byte by byte. */
 const SHORT_ARRAY_LENGTH = 32;
@@ -57,7 +57,7 @@ function copyRange(this: Uint8Array, target: Uint8Array, targetStart: number, st
   target.set(this.subarray(start, end), targetStart);
 }
 
-/** Copies `length` bytes. The caller has checked both ranges. They must not overlap. */
+/** Copies `length` bytes. The caller must check the bounds of both ranges, which must not overlap. */
 export function copyBytes(
   target: CopyViews,
   targetOffset: number,
@@ -104,9 +104,9 @@ export function copyArray(
 }
 
 /**
- * Copies a fragment of a large message into or out of a log. The log's memory was last used by another core, so its
- * cache lines must be fetched. `memcpy` fetches more cache lines at a time than a loop over words does. The caller has
- * checked both ranges.
+ * Copies a fragment of a large message into or out of a log buffer. Another core last used that memory, so its cache
+ * lines must be fetched. `memcpy` fetches more cache lines at a time than a loop over words does. The caller must check
+ * the bounds of both ranges.
  */
 export function copyFragment(
   target: CopyViews,
@@ -150,7 +150,7 @@ export function copyLongs(
   }
 }
 
-/** Copies the remainder of less than 32 bytes. */
+/** Copies the last bytes of a range (fewer than 32), which the unrolled loop does not cover. */
 function copyRemainder(
   target: CopyViews,
   targetOffset: number,

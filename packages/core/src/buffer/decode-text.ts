@@ -17,6 +17,6 @@ export function decodeUtf8(bytes: Uint8Array, offset: number, length: number): s
   if (HAS_BUFFER) {
     return Buffer.from(bytes.buffer, bytes.byteOffset + offset, length).toString('utf8');
   }
-  // Browsers do not decode shared memory, so they get a copy.
+  // Copy the bytes first, because a browser's TextDecoder rejects shared memory.
   return new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes.slice(offset, offset + length));
 }

@@ -3,9 +3,9 @@
  * Converts between 64-bit fields of shared memory and JavaScript values. Only this module does this (ADR 0001).
  *
  * Positions, ids and times are numbers, exact up to 2^53. They are read with one aligned 8-byte access, through a
- * Float64Array, so that they can't tear. The bits are then split into two words without any arithmetic on the double. A
- * double may not preserve the bits of a NaN, and small negative values and the largest int64 have such bit patterns. So
- * these values, and all other negative values, are read as BigInts, which is slower, but rare.
+ * Float64Array, so that they can't tear. The bits are then split into two words without any arithmetic on the double.
+ * Small negative values and the largest int64 have the bit pattern of a NaN, which a double may not preserve. So the
+ * largest int64 and all negative values are read as BigInts. That is slower, but rare.
  *
  * `loadInt64Volatile` acquires and `storeInt64Release` releases on every CPU, because both include an ordered access to
  * the low word.
@@ -15,8 +15,7 @@
 
 import { IS_STRONGLY_ORDERED, storeInt32Release } from './memory-order.ts';
 
-// These functions are cached in constants, because looking up a global takes microseconds in the separate VM contexts
-// of tests.
+// Cached in constants, because looking up a global takes microseconds in the VM contexts in which tests run.
 const { add, compareExchange, load, store } = Atomics;
 const { floor } = Math;
 
@@ -51,8 +50,8 @@ export function loadInt64(views: Int64Views, index: number): number {
 }
 
 /**
- * Like `loadInt64`, but stores the result in `target[0]`. This avoids an allocation: V8 allocates a large number that a
- * function returns, unless the call is inlined.
+ * Like `loadInt64`, but stores the result in `target[0]`. This avoids an allocation: V8 allocates a heap number for a
+ * large return value, unless the call is inlined.
  */
 export function loadInt64Into(views: Int64Views, index: number, target: Float64Array): void {
   scratchFloat[0] = views.float64[index] as number;
@@ -104,8 +103,8 @@ export function storeInt64(views: Int64Views, index: number, value: number): voi
 /**
  * Store with release order, for a field that has one writer at a time.
  *
- * If the high word does not change, a release store of the low word changes the whole value without tearing. The high
- * word changes once in 4 GiB; then the value is written with one 64-bit atomic store.
+ * If the high word does not change, a release store of the low word changes the whole value without tearing. For a
+ * position, the high word changes only once per 4 GiB. In that case, the value is written with one 64-bit atomic store.
  */
 export function storeInt64Release(views: Int64Views, index: number, value: number): void {
   const high = (value / TWO_POW_32) | 0;
@@ -117,16 +116,16 @@ export function storeInt64Release(views: Int64Views, index: number, value: numbe
 }
 
 /**
- * Holds a position or a count, so that the value can be passed to and from functions without allocation. V8 allocates
- * an argument or a result above 2^31, unless the call is inlined. In contrast, V8 updates a field in place if that
- * field has only ever held numbers.
+ * Holds a position or a count, so that the value can be passed to and from functions without allocation. V8 allocates a
+ * heap number for an argument or a result above 2^31, unless the call is inlined. In contrast, V8 updates a field in
+ * place if that field has only ever held numbers.
  */
 export class Int64Cell {
   /** The number, exact up to 2^53. */
   value = 0;
 }
 
-/** Like `loadInt64Volatile`, into a cell. */
+/** Like `loadInt64Volatile`, but stores the result in `cell`. */
 export function loadInt64VolatileCell(views: Int64Views, index: number, cell: Int64Cell): void {
   scratchFloat[0] = views.float64[index] as number;
   const low = scratchWords[0] as number;
@@ -142,7 +141,7 @@ export function loadInt64VolatileCell(views: Int64Views, index: number, cell: In
   }
 }
 
-/** Like `storeInt64Release`, from a cell. */
+/** Like `storeInt64Release`, but takes the value from a cell. */
 export function storeInt64ReleaseCell(views: Int64Views, index: number, { value }: Int64Cell): void {
   if (value >= 0 && value <= MAX_EXACT && views.int32[(index << 1) + 1] === ((value / TWO_POW_32) | 0)) {
     storeInt32Release(views.int32, index << 1, value | 0);

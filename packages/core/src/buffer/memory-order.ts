@@ -4,8 +4,8 @@
  *
  * `Atomics` would be correct on every CPU, but is slow: V8 does not inline `Atomics.load`, and `Atomics.store` is a
  * full barrier. On x86-64, every load acquires and every store releases, so these functions use plain accesses there.
- * This relies on V8 not removing, duplicating or reordering accesses to typed arrays, which litmus tests check. On
- * other CPUs, the functions use `Atomics`.
+ * This relies on V8 not removing, duplicating or reordering accesses to typed arrays, which the memory-ordering
+ * (litmus) tests check. On other CPUs, the functions use `Atomics`.
  *
  * Indexes are in words and must be checked by the caller. For memory that is out of range or was unmapped, a plain load
  * returns undefined and an atomic load throws.

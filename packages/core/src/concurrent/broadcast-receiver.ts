@@ -34,7 +34,7 @@ export class BroadcastReceiver {
   offset = 0;
   /** Length of the message body in bytes. */
   length = 0;
-  /** How many times the transmitter has lapped this receiver. Each time, the receiver lost messages. */
+  /** How many times the transmitter has lapped this receiver, by overwriting messages that it had not read yet. */
   lappedCount = 0;
   private readonly tailIntentOffset: number;
   private readonly tailOffset: number;
@@ -58,7 +58,7 @@ export class BroadcastReceiver {
     this.cursor = this.nextRecord = buffer.getInt64Volatile(this.latestOffset);
   }
 
-  /** Whether `receiveNext` would find something. */
+  /** Whether `receiveNext` would find a message. */
   get hasNext(): boolean {
     return this.buffer.getInt64Volatile(this.tailOffset) > this.nextRecord;
   }
@@ -67,8 +67,8 @@ export class BroadcastReceiver {
    * Moves to the next message.
    *
    * @returns whether there is one.
-   * @throws AeronError BROADCAST_CORRUPT for an invalid record that was not overwritten. The next call continues after
-   * the latest record.
+   * @throws AeronError BROADCAST_CORRUPT if a record is invalid although the transmitter has not overwritten it. The
+   *   next call continues after the latest record.
    */
   receiveNext(): boolean {
     const tail = this.buffer.getInt64Volatile(this.tailOffset);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Sends messages to any number of receivers in other processes. The transmitter does not track the receivers and never
- * waits for them. A slow receiver is lapped, and detects the loss. There is one transmitter per buffer.
+ * waits for them. It overwrites the unread messages of a slow receiver, which then detects the loss. There is one
+ * transmitter per buffer.
  *
  * @hot
  */

@@ -61,8 +61,8 @@ export class ManyToOneRingBuffer {
    * Copies a message into the ring.
    *
    * @returns false if the ring is full.
-   * @throws AeronError INVALID_ARGUMENT for a type id below 1 or a message that is too long; AERON if the consumer has
-   * unblocked the record while the record was being written.
+   * @throws AeronError INVALID_ARGUMENT for a type id below 1 or a message that is too long; AERON if the consumer
+   *   skipped the record with `unblock` while it was being written.
    */
   write(typeId: number, source: AtomicBuffer, offset: number, length: number): boolean {
     source.boundsCheck(offset, length); // check before claiming, because an error after the claim would block the ring
@@ -99,7 +99,7 @@ export class ManyToOneRingBuffer {
   /**
    * Passes a claimed message to the consumer.
    *
-   * @throws AeronError AERON if there is no such claim, or if it was unblocked.
+   * @throws AeronError AERON if there is no such claim, or if `unblock` has skipped it.
    */
   commit(bodyOffset: number): void {
     const recordOffset = this.recordOffsetOf(bodyOffset);
@@ -109,7 +109,7 @@ export class ManyToOneRingBuffer {
   /**
    * Discards a claim. The consumer skips it.
    *
-   * @throws AeronError AERON if there is no such claim, or if it was unblocked.
+   * @throws AeronError AERON if there is no such claim, or if `unblock` has skipped it.
    */
   abort(bodyOffset: number): void {
     const recordOffset = this.recordOffsetOf(bodyOffset);
@@ -200,7 +200,7 @@ export class ManyToOneRingBuffer {
     return this.buffer.getInt64Volatile(this.headOffset);
   }
 
-  /** Number of bytes that were claimed and not yet consumed, at some moment during the call. */
+  /** The number of bytes claimed but not yet consumed. Other threads may change it at any time. */
   get size(): number {
     let head = this.consumerPosition;
     for (;;) {
@@ -214,8 +214,8 @@ export class ManyToOneRingBuffer {
   }
 
   /**
-   * Skips a claim whose producer has died. The consumer calls this method when the head has not moved for longer than
-   * any live producer needs.
+   * Skips a claim whose producer has died. The consumer calls this method when the head has been stuck for longer than
+   * a live producer would take to commit.
    *
    * @returns whether a claim was skipped.
    * @throws AeronError RING_BUFFER_CORRUPT if the claim is invalid. The claim is skipped even then.
@@ -237,13 +237,13 @@ export class ManyToOneRingBuffer {
       const tailIndex = tail & this.mask;
       const toEnd = capacity - tailIndex;
       const padding = required > toEnd ? toEnd : 0;
-      // A record at the start of the buffer must end at or before the index of the head.
+      // The claim, including any padding for wrapping around, must not overwrite unconsumed records.
       if (tail + padding + required - head > capacity) {
         head = buffer.getInt64Volatile(this.headOffset);
         if (tail + padding + required - head > capacity) {
           return INSUFFICIENT_CAPACITY;
         }
-        buffer.putInt64Volatile(this.headCacheOffset, head); // other producers may write it at the same time
+        buffer.putInt64Volatile(this.headCacheOffset, head); // other producers may write the cached head concurrently
       }
       if (!(tail >= 0 && (tail & 7) === 0)) {
         throwCorruptPosition('tail', tail);
@@ -283,7 +283,7 @@ export class ManyToOneRingBuffer {
   }
 
   // Releases a claimed record to the consumer. This uses a compare-and-set instead of a store, so that a slow producer
-  // notices if its claim was unblocked in the meantime.
+  // notices if `unblock` has skipped its claim in the meantime.
   private release(recordOffset: number, length: number): void {
     if (!this.buffer.compareAndSetInt32(recordOffset, -length, length)) {
       throwNoClaim(recordOffset + RECORD_HEADER_LENGTH, this.buffer.getInt32(recordOffset));
@@ -294,6 +294,6 @@ export class ManyToOneRingBuffer {
 function throwNoClaim(bodyOffset: number, length: number): never {
   throw new AeronError(
     'AERON',
-    withFields`claim not found, it was already committed, aborted or unblocked: offset=${bodyOffset} recordLength=${length}`,
+    withFields`ring buffer claim not found, because it was already committed, aborted or skipped by unblock(): offset=${bodyOffset} recordLength=${length}`,
   );
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A queue of messages from one agent to another agent of the same process, over a SharedArrayBuffer if they run in
- * different threads. There is exactly one producer and one consumer; each has its own instance, or they share one in
- * the same thread. Records have the format of the many-to-one ring. Unlike in that ring, the producer commits a record
- * by moving the tail after writing it, so the consumer need not zero the memory.
+ * different threads. There is exactly one producer and one consumer; each has its own instance of this class, unless
+ * they run in the same thread and share one. Records have the format of the many-to-one ring. Unlike in that ring, the
+ * producer commits a record by moving the tail after writing it, so the consumer need not zero the memory.
  *
  * @hot
  */
@@ -57,7 +57,7 @@ export class OneToOneRingBuffer {
   }
 
   /**
-   * Copies a message into the ring. For the producer.
+   * Copies a message into the ring. Only the producer may call this.
    *
    * @returns false if the ring is full.
    * @throws AeronError INVALID_ARGUMENT for a type id below 1 or a message that is too long.
@@ -85,7 +85,7 @@ export class OneToOneRingBuffer {
     return true;
   }
 
-  /** Returns whether the ring has capacity for a message of this length. For the producer. */
+  /** Returns whether the ring has capacity for a message of this length. Only the producer may call this. */
   hasCapacityFor(length: number): boolean {
     const required = alignRecord(length + RECORD_HEADER_LENGTH);
     const newTail = this.tail + this.paddingBefore(required) + required;
@@ -96,7 +96,8 @@ export class OneToOneRingBuffer {
   }
 
   /**
-   * Delivers at most `limit` messages. If the handler throws, the message still counts as consumed. For the consumer.
+   * Delivers at most `limit` messages. If the handler throws, the message still counts as consumed. Only the consumer
+   * may call this.
    *
    * @returns number of messages delivered.
    * @throws AeronError RING_BUFFER_CORRUPT if a record is invalid.
@@ -143,7 +144,7 @@ export class OneToOneRingBuffer {
     return messages;
   }
 
-  /** Number of bytes that were offered and not yet drained, at some moment during the call. */
+  /** The number of bytes offered but not yet drained. Another thread may change it at any time. */
   get size(): number {
     const head = this.buffer.getInt64Volatile(this.headOffset);
     return Math.min(Math.max(this.buffer.getInt64Volatile(this.tailOffset) - head, 0), this.capacity);

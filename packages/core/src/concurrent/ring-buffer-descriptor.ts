@@ -17,7 +17,7 @@ export const RECORD_ALIGNMENT = 8;
 export const RECORD_TYPE_OFFSET = 4;
 export const PADDING_TYPE_ID = -1;
 
-/** Offsets from the end of the records. The fields are two cache lines apart, to avoid false sharing. */
+/** Byte offsets within the trailer. The fields are two cache lines apart, to avoid false sharing. */
 export const TAIL_POSITION_OFFSET = 128;
 export const HEAD_CACHE_POSITION_OFFSET = 256;
 export const HEAD_POSITION_OFFSET = 384;
@@ -42,13 +42,13 @@ export function recordCapacity(buffer: AtomicBuffer, trailerLength: number): num
   if (capacity < RECORD_HEADER_LENGTH || (capacity & (capacity - 1)) !== 0) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`length must be a power of two plus a trailer: length=${buffer.capacity} trailerLength=${trailerLength}`,
+      withFields`buffer length must be a power of two plus the trailer length: length=${buffer.capacity} trailerLength=${trailerLength}`,
     );
   }
   if (buffer.int32.length === 0) {
     throw new AeronError(
       'INVALID_ARGUMENT',
-      withFields`memory must start at a multiple of 8: length=${buffer.capacity}`,
+      withFields`the memory of the buffer must be aligned to 8 bytes: length=${buffer.capacity}`,
     );
   }
   return capacity;

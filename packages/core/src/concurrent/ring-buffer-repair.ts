@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Repairs a ring buffer after a producer has died or written an invalid record. Only the consumer may call these
- * functions. The ring can be consumed afterwards in every case.
+ * functions. The consumer can always continue afterwards, even if a function throws.
  */
 
 import { AeronError, withFields } from '@aeron/base/internal';
@@ -14,8 +14,9 @@ import {
 } from './ring-buffer-descriptor.ts';
 
 /**
- * Returns how many bytes to drop if the length of a record is invalid. The start of the next record is unknown then, so
- * everything that was claimed up to the end of the buffer is dropped. The producers get no reply and time out.
+ * Returns how many bytes to drop after a record with an invalid length. The start of the next record is unknown, so all
+ * claimed bytes are dropped, up to the tail or the end of the buffer. The producers of the dropped messages get no
+ * reply and time out.
  */
 export function corruptBytes(capacity: number, recordPosition: number, tail: number): number {
   const toEnd = capacity - (recordPosition & (capacity - 1));
@@ -26,12 +27,12 @@ export function corruptBytes(capacity: number, recordPosition: number, tail: num
 export function throwCorruptRecord(offset: number, length: number, typeId: number, tail: number): never {
   throw new AeronError(
     'RING_BUFFER_CORRUPT',
-    withFields`invalid record dropped: offset=${offset} length=${length} typeId=${typeId} producerPosition=${tail}`,
+    withFields`dropped an invalid ring buffer record: offset=${offset} length=${length} typeId=${typeId} producerPosition=${tail}`,
   );
 }
 
 export function throwCorruptPosition(name: string, position: number): never {
-  throw new AeronError('RING_BUFFER_CORRUPT', `invalid position: ${name}=${position}`);
+  throw new AeronError('RING_BUFFER_CORRUPT', `invalid ring buffer position: ${name}=${position}`);
 }
 
 /**
@@ -84,8 +85,8 @@ function unblockUnmarked(buffer: AtomicBuffer, headIndex: number, limit: number,
   if (next >= limit && !(hasWrapped && buffer.getInt32Volatile(0) !== 0)) {
     return false; // No record follows the claim yet, so its end is unknown until a producer claims the next record.
   }
-  // Check the range again, backwards. The producer may have been alive and written its length during the scan, and then
-  // `next` may point into the middle of the producer's message.
+  // Check the range again, backwards. If the producer is still alive, it may have written its length during the scan.
+  // `next` could then point into the middle of that producer's message.
   for (let i = next - RECORD_ALIGNMENT; i >= headIndex; i -= RECORD_ALIGNMENT) {
     if (buffer.getInt32Volatile(i) !== 0) {
       return false;

@@ -7,6 +7,6 @@ export const fileAccessSetting = choice(['owner', 'group', 'umask'], {
   isBasic: true,
   default: 'owner',
   doc:
-    'Access to new files and directories: only this user (modes 600 and 700), also its group (660 and 2770), or as the umask allows. ' +
-    'Existing files and directories keep their modes. For `aeronmd` without keys, the default is `umask`.',
+    'Permissions of new files and directories: `owner` (modes 600 and 700), `group` (660 and 2770), or `umask` (as the umask allows). ' +
+    'Existing files and directories keep their modes. For `aeronmd` without security keys, the default is `umask`.',
 });

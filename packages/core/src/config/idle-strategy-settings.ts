@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The two settings for the idle strategy of a thread, used by every component with threads. */
+/** The two settings for a thread's idle strategy: its name and its arguments. All components with threads use them. */
 
 import {
   ConfigurationError,
@@ -47,7 +47,7 @@ export function idleStrategySetting<const D extends string | undefined>(
 export function idleStrategyArgsSetting(property: string): Setting<string | undefined, string> {
   return text({
     property: `${property}.init.args`,
-    doc: 'Idle strategy arguments: spins-yields-minPark-maxPark for backoff (10-20-1us-1ms), one duration for the sleeping strategies.',
+    doc: 'Idle strategy arguments: spins-yields-minPark-maxPark for backoff (such as 10-20-1us-1ms), or one duration for sleep-ns and sleep-ms.',
   });
 }
 
@@ -58,14 +58,14 @@ export function idleStrategyArgsSetting(property: string): Setting<string | unde
 
 /** The dependencies that some strategies need besides their name. */
 export interface IdleStrategyDependencies {
-  /** A duration for `sleep-ns` and `sleep-ms`, `spins-yields-minPark-maxPark` for `backoff`. */
+  /** The init arguments: a duration for `sleep-ns` and `sleep-ms`, or `spins-yields-minPark-maxPark` for `backoff`. */
   readonly initArgs?: string | undefined;
-  /** The counter that `controllable` follows. */
+  /** The counter whose value selects how the `controllable` strategy idles. */
   readonly controllableStatus?:
     | {
-        /** One of ControllableIdle. */
+        /** Returns one of the `ControllableIdle` values. */
         get(): number;
-        /** Called once, with PARK. */
+        /** Called once when the strategy is created, with `ControllableIdle.PARK`. */
         set(value: number): void;
       }
     | undefined;
@@ -104,8 +104,8 @@ const STRATEGIES: Readonly<Record<string, StrategyRow>> = {
     otherNames: ['org.agrona.concurrent.BackoffIdleStrategy', 'aeron_idle_strategy_backoff'],
     create: (_alias, dependencies) => createBackoff(dependencies.initArgs),
   },
-  // The thread's runner does the sleeping for this strategy: see threads/wake-idle.ts. If arguments are given, the
-  // ordinary backoff strategy is used instead.
+  // With `wake`, the thread's runner sleeps instead of the strategy: see threads/wake-idle.ts. If init arguments are
+  // given, the ordinary backoff strategy is used instead.
   wake: {
     otherNames: [],
     create: (alias, { initArgs }) =>
@@ -155,7 +155,7 @@ function createBackoff(initArgs: string | undefined): IdleStrategy {
   const [, spins, yields, minPark, maxPark] = match ?? [];
   if (spins === undefined || yields === undefined || minPark === undefined || maxPark === undefined) {
     throw new ConfigurationError(
-      withFields`malformed init arguments of backoff: initArgs=${initArgs} (expected spins-yields-minPark-maxPark)`,
+      withFields`malformed init arguments for idle strategy backoff: initArgs=${initArgs} (expected spins-yields-minPark-maxPark)`,
     );
   }
   const minParkPeriodNs = durationNs('backoff', minPark);

@@ -12,7 +12,7 @@ const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f
  * `\\`, `\:`, `\u` with four hex digits). If a name occurs twice, the last value wins. An empty value is kept, and
  * unsets the setting.
  *
- * @throws ConfigurationError with `source` and the number of a line without name or separator.
+ * @throws ConfigurationError if a line has no name or no separator. The error names `source` and the line number.
  * @source aeron-client/aeron_properties_util
  */
 export function parseProperties(text: string, source = 'properties'): Record<string, string> {
@@ -42,7 +42,7 @@ export function splitPair(line: string, decode = (text: string) => text): [name:
 
 interface LogicalLine {
   line: string;
-  /** Number of its first physical line, from 1. */
+  /** The 1-based number of the first line in the file that belongs to this logical line. */
   number: number;
 }
 
@@ -83,7 +83,7 @@ function unescapeValue(text: string): string {
       return String.fromCharCode(Number.parseInt(hex, 16));
     }
     const simple = ESCAPES[char ?? ''];
-    // Escapes that Java does not know are kept, so that a path with backslashes survives, as in the C driver.
+    // Unknown escape sequences are left unchanged, as in the C driver, so that paths with backslashes still work.
     return simple ?? (/[\\:=#! ]/.test(char ?? '') ? (char ?? '') : whole);
   });
 }

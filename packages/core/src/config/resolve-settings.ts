@@ -24,7 +24,7 @@ import {
   type SettingsTable,
 } from './settings.ts';
 
-/** Sources of values. All are optional. */
+/** The sources of setting values. All are optional. */
 export interface SettingsSources<T> {
   readonly options?: SettingsOptions<T>;
   /**
@@ -41,9 +41,9 @@ export interface SettingsSources<T> {
 }
 
 /**
- * Creates the setting `debugTimeoutNs`, for a table in which some rows have a `debugFactor`.
+ * Creates the setting `debugTimeoutNs`. Under a debugger, it overrides the rows that have a `debugFactor`.
  *
- * @param replaced documentation text that lists the properties of those rows.
+ * @param replaced the property names of those rows, as text for the documentation.
  */
 export function debugTimeoutSetting(replaced: string) {
   return duration({
@@ -97,8 +97,8 @@ export function resolveSettings<T extends SettingsTable>(
 }
 
 /**
- * Separates the injected dependencies from the settings, and validates the dependencies. Undefined dependencies are
- * left out.
+ * Splits the options into settings and injected dependencies, and validates the dependencies. Undefined dependencies
+ * are left out.
  *
  * @throws AeronError INVALID_ARGUMENT for a bad dependency; ConfigurationError for an unknown option.
  */

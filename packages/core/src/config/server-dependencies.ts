@@ -15,15 +15,15 @@ export interface ServerDependencies {
   readonly logger?: Logger | undefined;
   /** Settings from a properties file. Options and the environment take precedence. */
   readonly properties?: Readonly<Record<string, string | undefined>>;
-  /** Replaces the environment of the process. */
+  /** The environment variables to use instead of those of the process. */
   readonly environment?: Readonly<Record<string, string | undefined>>;
   /** Cancels the launch, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
-  /** Access to the operating system; by default through Node. */
+  /** The interface to the operating system. The default uses Node's APIs. */
   readonly platform?: Platform;
 }
 
-/** The kinds of the options that servers and clients have in common. */
+/** The expected types of the options that servers and clients have in common. */
 export const COMMON_OPTION_KINDS = {
   errorHandler: Expect.function,
   logger: ExpectObject.logger,

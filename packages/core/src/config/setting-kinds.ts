@@ -27,15 +27,15 @@ interface Info<D> extends SettingInfo {
 interface QuantityInfo extends Info<string> {
   readonly min?: string;
   readonly max?: string;
-  /** A further check. Returns an error message, or undefined. */
+  /** An additional validation. Returns an error message, or undefined if the value is valid. */
   readonly check?: (value: number) => string | undefined;
 }
 
 type Unless<S, V> = S extends { readonly default: infer D } ? (undefined extends D ? V | undefined : V) : V | undefined;
 
 /**
- * Marks one of Aeron's settings as having no effect here. The setting is still accepted and validated, so that a
- * configuration written for Aeron works. The component must report the setting at startup, with
+ * Marks one of Java Aeron's settings as having no effect in this implementation. The setting is still accepted and
+ * validated, so that a configuration written for Aeron works. The component must report the setting at startup, with
  * `ignoredSettingNotices`.
  *
  * @param row the setting. It must have no default, so that any value is known to come from the user.
@@ -67,7 +67,7 @@ export function durationInMs<const S extends QuantityInfo>(info: S): Setting<Unl
   const setting = quantity(info, parseDurationMs, {
     kind: 'duration',
     expected: `${DURATION_FORMS}, or a number of ms`,
-    format: String, // a bare number, because Java Aeron reads no other form
+    format: String, // no unit suffix, because Java Aeron accepts only a plain number
     ...readBounds(info, parseDurationMs),
   });
   return Object.freeze({ ...setting, defaultText: info.default });
@@ -75,7 +75,7 @@ export function durationInMs<const S extends QuantityInfo>(info: S): Setting<Unl
 
 /** A size setting in bytes. An option can give it as a number, or as a string such as `'64k'`. */
 export function size<const S extends QuantityInfo>(info: S): Setting<Unless<S, number>, number> {
-  // The C driver reads only the first letter of a unit, so its users also write `16MB` or `16MiB`.
+  // Aeron's C driver reads only the first letter of a unit, so existing configurations may contain `16MB` or `16MiB`.
   const read = (text: string) => parseSize(text.replace(/(?<=[kmg])i?b$/i, ''));
   return quantity(info, read, {
     kind: 'size',
@@ -91,7 +91,7 @@ interface IntegerInfo extends Info<number> {
   readonly check?: (value: number) => string | undefined;
 }
 
-/** A whole number. The number can be negative if `min` allows that. */
+/** An integer setting. The value can be negative if `min` allows that. */
 export function integer<const S extends IntegerInfo>(info: S): Setting<Unless<S, number>, number> {
   return quantity(info, parseInteger, {
     kind: 'integer',
@@ -112,7 +112,7 @@ function parseInteger(text: string): number | undefined {
 
 /**
  * A version such as `1.0.1`. The resolved value is major * 65536 + minor * 256 + patch. That number is accepted too,
- * because Java Aeron knows no other form.
+ * because it is the only form that Java Aeron accepts.
  */
 export function semanticVersion<const S extends Info<string>>(info: S): Setting<Unless<S, number>, number | string> {
   return quantity(info, parseVersion, {
@@ -133,7 +133,7 @@ function parseVersion(text: string): number | undefined {
   return parts.every((part) => part <= 0xff) ? parts.reduce((value, part) => (value << 8) | part) : undefined;
 }
 
-/** A number with an optional fraction. */
+/** A setting for a number that may have a fractional part. */
 export function decimal<const S extends IntegerInfo>(info: S): Setting<Unless<S, number>, number> {
   const { min = Number.NEGATIVE_INFINITY, max = Number.POSITIVE_INFINITY, check } = info;
   const bounded = (value: number): Parsed<number> => {
@@ -151,7 +151,7 @@ export function decimal<const S extends IntegerInfo>(info: S): Setting<Unless<S,
   });
 }
 
-/** A setting for a number with all 64 bits, such as a tag. An option can give it as a bigint or a whole number. */
+/** A setting for a 64-bit integer, such as a tag. An option can give it as a bigint or an integer number. */
 export function int64<const S extends Info<bigint>>(info: S): Setting<Unless<S, bigint>, bigint | number> {
   const parse = (text: string): Parsed<bigint> => {
     const value = WHOLE_NUMBER.test(text) ? BigInt(text.replace('+', '')) : undefined;
@@ -180,7 +180,7 @@ const BOOLEAN_TEXTS: ReadonlyMap<string, boolean> = new Map([
   ['off', false],
 ]);
 
-/** True or false. A string can also be `1`, `on`, `0` or `off`, as in the C driver. */
+/** A boolean setting. A string can also be `1`, `on`, `0` or `off`, as in Aeron's C driver. */
 export function boolean<const S extends Info<boolean>>(info: S): Setting<Unless<S, boolean>, boolean> {
   return define(info, {
     kind: 'boolean',
@@ -200,7 +200,7 @@ interface TextInfo extends Info<string> {
   readonly check?: (value: string) => string | undefined;
 }
 
-/** A string. */
+/** A string setting. */
 export function text<const S extends TextInfo>(info: S): Setting<Unless<S, string>, string> {
   const { maxLength = Number.POSITIVE_INFINITY, check } = info;
   const parse = (value: string): Parsed<string> => {
@@ -221,7 +221,7 @@ interface ChoiceInfo<C extends string> extends Info<C> {
   readonly aliases?: Readonly<Record<string, C>>;
 }
 
-/** One of several words. Case does not matter. */
+/** A setting whose value is one of `choices`. Matching is case-insensitive. */
 export function choice<const C extends string, const S extends ChoiceInfo<C>>(
   choices: readonly C[],
   info: S & ChoiceInfo<C>,
@@ -243,7 +243,7 @@ export function choice<const C extends string, const S extends ChoiceInfo<C>>(
   });
 }
 
-/** A list of strings, separated by commas. */
+/** A setting for a comma-separated list of strings. */
 export function list<const S extends Info<string>>(info: S): Setting<Unless<S, readonly string[]>, readonly string[]> {
   const parse = (input: string): Parsed<readonly string[]> => ({
     value: Object.freeze(

@@ -44,7 +44,7 @@ export function describeSettings<T extends SettingsTable>(table: T, config: Sett
     .join('\n');
 }
 
-/** One line for each setting that the user set although it has no effect, for the output at start-up. */
+/** Returns a start-up notice for each setting that the user set but that has no effect in this implementation. */
 export function ignoredSettingNotices(table: SettingsTable, config: object): string[] {
   const values = config as Readonly<Record<string, unknown>>;
   return Object.entries(table.rows)

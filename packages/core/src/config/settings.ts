@@ -7,19 +7,16 @@ import type { MessageText } from '@aeron/base/internal';
 
 /** The properties of a setting that do not depend on its kind. */
 export interface SettingInfo {
-  /** Aeron's property name, such as `aeron.timer.interval`. Absent if the setting can only be an option. */
+  /** Aeron's property name, such as `aeron.timer.interval`. Absent if the setting can only be set in code. */
   readonly property?: string;
-  /** Environment variable, if it does not follow from the property (upper case, `.` replaced by `_`). */
+  /** The environment variable, if it is not the property name in upper case with `.` replaced by `_`. */
   readonly environment?: string;
   /** The channel URI parameter that overrides the setting for one channel. */
   readonly uriParameter?: string;
-  /**
-   * While the process is debugged, the setting's value is replaced by `aeron.debug.timeout` in ns, multiplied by this
-   * factor.
-   */
+  /** While a debugger is attached, the setting's value becomes `aeron.debug.timeout` in ns times this factor. */
   readonly debugFactor?: number;
   /**
-   * Whether a team needs to know this setting for production. `--help` and the settings page show such settings first
+   * Whether the setting is essential for running in production. `--help` and the settings page show such settings first
    * (docs/internals/testing.md#repository-checks).
    */
   readonly isBasic?: boolean;
@@ -46,15 +43,15 @@ export interface Setting<V, I = V> extends SettingInfo {
   readonly defaultText: string | undefined;
   /** Bounds or choices as text; empty if there are none. */
   readonly bounds: string;
-  /** The value if no source has one. */
+  /** The value if no option, environment variable or property sets one. */
   readonly defaultValue: V;
-  /** Why the setting has no effect here. It is present only for those of Aeron's settings that are ignored. */
+  /** Why the setting has no effect in this implementation. Present only for Aeron settings that are ignored. */
   readonly ignoredBecause?: string;
   /** For an ignored setting, its default in Aeron. Configuring that value gives no warning. */
   readonly aeronDefault?: string | undefined;
   /** Converts a string to a value. */
   parse(text: string): Parsed<V>;
-  /** Converts an option, which can be a string, to a value. */
+  /** Converts an option that was passed in code, which may be a string, to the setting's value. */
   accept(option: I | string): Parsed<V>;
   /** Converts a value to a string that `parse` accepts; undefined if the setting is unset. */
   format(value: V): string | undefined;
@@ -82,22 +79,22 @@ export interface SettingsTable<R extends SettingRows = SettingRows> {
   readonly groups: readonly SettingsGroup[];
 }
 
-/** The resolved configuration of a table. */
+/** The type of the resolved configuration for a settings table. */
 export type SettingsConfig<T> =
   T extends SettingsTable<infer R>
     ? { readonly [K in keyof R]: R[K] extends Setting<infer V, infer _> ? V : never }
     : never;
 
-/** The options of a table. `undefined` is the same as an absent option. */
+/** The type of the options for a settings table. `undefined` is the same as an absent option. */
 export type SettingsOptions<T> =
   T extends SettingsTable<infer R>
     ? { readonly [K in keyof R]?: R[K] extends Setting<infer _, infer I> ? I | string | undefined : never }
     : never;
 
-/** A rule about several settings: its name, and a function that returns an error message, or undefined. */
+/** A validation rule across several settings: its name, and a function that returns an error message or undefined. */
 export type SettingsRule<C> = readonly [name: string, check: (config: C) => MessageText | undefined];
 
-/** Creates a table. The keys are the names in code, with their units: `timerIntervalNs`. */
+/** Creates a settings table. The keys are the option names, which end in their unit, such as `timerIntervalNs`. */
 export function settingsTable<const R extends SettingRows>(rows: R, title = 'Settings'): SettingsTable<R> {
   return Object.freeze({ rows: Object.freeze(rows), groups: Object.freeze([Object.freeze({ title, rows })]) });
 }
@@ -125,7 +122,7 @@ export function joinSettings<const T extends readonly SettingsTable[]>(...tables
   return Object.freeze({ rows: Object.freeze(rows), groups }) as JoinedSettings<T>;
 }
 
-/** Returns the environment variable of a setting; undefined if the setting can only be an option. */
+/** Returns the environment variable of a setting; undefined if the setting can only be set in code. */
 export function environmentName(row: SettingInfo): string | undefined {
   return row.environment ?? (row.property === undefined ? undefined : environmentNameOf(row.property));
 }

@@ -18,7 +18,7 @@ import { counterOffset } from './counters-descriptor.ts';
 
 const current = new Int64Cell();
 
-/** The allocator of an AtomicCounter. The allocator frees the counter and changes its label. */
+/** The allocator of an AtomicCounter, through which the counter is freed and its label is changed. */
 export interface CounterOwner {
   free(counterId: number): void;
   appendToLabel(counterId: number, suffix: string): void;
@@ -107,12 +107,12 @@ export class AtomicCounter {
     return loadInt64(this.buffer, this.offset >> 3);
   }
 
-  /** The value with all 64 bits. */
+  /** Returns the exact 64-bit value as a bigint. */
   getBigInt(): bigint {
     return this.buffer.getBigInt64Volatile(this.offset);
   }
 
-  /** Stores with release order. For a single writer. */
+  /** Stores the value with release ordering. Use it only for a counter with a single writer. */
   set(value: number): void {
     storeInt64Release(this.buffer, this.offset >> 3, value);
   }
@@ -125,12 +125,12 @@ export class AtomicCounter {
     this.buffer.putBigInt64Release(this.offset, value);
   }
 
-  /** Adds `delta` atomically. @returns the previous value. */
+  /** Adds 1 atomically. @returns the previous value. */
   increment(): number {
     return this.buffer.getAndAddInt64(this.offset, 1);
   }
 
-  /** Adds `delta` atomically. @returns the previous value. */
+  /** Subtracts 1 atomically. @returns the previous value. */
   decrement(): number {
     return this.buffer.getAndAddInt64(this.offset, -1);
   }

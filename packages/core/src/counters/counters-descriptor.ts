@@ -10,26 +10,26 @@
  * @source agrona/CountersReader
  */
 
-/** Length of a values record in bytes. */
+/** The length of one counter's record in the values buffer, in bytes. */
 export const COUNTER_LENGTH = 128;
-/** Offset in a values record. */
+/** The offset of the registration id within a counter's record in the values buffer. */
 export const COUNTER_REGISTRATION_ID_OFFSET = 8;
-/** Offset in a values record: id of the client that owns the counter. */
+/** The offset of the owning client's id within a counter's record in the values buffer. */
 export const COUNTER_OWNER_ID_OFFSET = 16;
-/** Offset in a values record: an id chosen by the owner. */
+/** The offset of the reference id, which the owner chooses, within a counter's record in the values buffer. */
 export const COUNTER_REFERENCE_ID_OFFSET = 24;
 
 /** Length of a metadata record in bytes. */
 export const COUNTER_METADATA_LENGTH = 512;
-/** Offset in a metadata record. */
+/** The offset of the type id within a counter's metadata record. */
 export const COUNTER_TYPE_ID_OFFSET = 4;
-/** Offset in a metadata record: time from which the id of a freed counter can be reused, epoch ms. */
+/** The offset, within a metadata record, of the time (epoch ms) from which a freed counter's id can be reused. */
 export const COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET = 8;
-/** Offset in a metadata record. */
+/** The offset of the key within a counter's metadata record. */
 export const COUNTER_KEY_OFFSET = 16;
-/** Offset in a metadata record. */
+/** The offset of the label's length within a counter's metadata record. */
 export const COUNTER_LABEL_LENGTH_OFFSET = 128;
-/** Offset in a metadata record. */
+/** The offset of the label within a counter's metadata record. */
 export const COUNTER_LABEL_OFFSET = 132;
 /** Length of a key in bytes. */
 export const MAX_COUNTER_KEY_LENGTH = 112;
@@ -39,7 +39,7 @@ export const MAX_COUNTER_LABEL_LENGTH = 380;
 /** State of a counter. Ids are allocated in order, so all records after the first unused one are unused. */
 export const CounterState = { UNUSED: 0, ALLOCATED: 1, RECLAIMED: -1 } as const;
 
-/** Returned if there is no such counter. */
+/** The counter id that a search returns if it finds no counter. */
 export const NULL_COUNTER_ID = -1;
 /** Type id of counters that were allocated without one. */
 export const DEFAULT_COUNTER_TYPE_ID = 0;

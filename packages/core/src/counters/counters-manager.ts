@@ -30,12 +30,12 @@ import {
 } from './counters-descriptor.ts';
 import { CountersReader } from './counters-reader.ts';
 
-/** Writes the key of a counter into 112 zeroed bytes. */
+/** Writes the key of a counter into a zeroed buffer of 112 bytes. */
 export type CounterKeyWriter = (key: AtomicBuffer) => void;
 
 export interface CountersManagerOptions {
   readonly epochClock: { epochMs(): number };
-  /** How long the id of a freed counter is not reused; default 0. */
+  /** How long to wait before the id of a freed counter is reused; default 0. */
   readonly freeToReuseTimeoutMs?: number;
   /** Encoding of labels; default UTF-8. The media driver uses ASCII, with `?` for other characters. */
   readonly labelCharset?: 'ascii' | 'utf8';
@@ -89,7 +89,7 @@ export class CountersManager extends CountersReader {
     return counterId;
   }
 
-  /** Like `allocate`, with key and label as bytes of any content. */
+  /** Like `allocate`, but takes the key and the label as raw bytes. */
   allocateFromBytes(typeId: number, key: Uint8Array, label: Uint8Array): number {
     const counterId = this.nextCounterId();
     const offset = counterMetadataOffset(counterId);
@@ -147,7 +147,7 @@ export class CountersManager extends CountersReader {
     this.putLabel(this.metadataOffsetOf(counterId), this.encodeLabel(label));
   }
 
-  /** Appends to the label, as much as fits. */
+  /** Appends `suffix` to the label, truncated to the maximum label length. */
   appendToLabel(counterId: number, suffix: string): void {
     const offset = this.metadataOffsetOf(counterId);
     const buffer = this.metaDataBuffer;

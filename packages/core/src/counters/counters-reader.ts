@@ -28,7 +28,7 @@ import {
 
 /** Called for each counter. */
 export type CounterConsumer = (value: number, counterId: number, label: string) => void;
-/** Called for each counter. `key` is the memory of its key, 112 bytes. */
+/** Called for each counter. `key` is a view of the counter's 112-byte key. */
 export type CounterMetadataConsumer = (counterId: number, typeId: number, key: AtomicBuffer, label: string) => void;
 
 /** Reads the counters of a driver and its clients, from any thread. */
@@ -48,8 +48,8 @@ export class CountersReader {
   readonly maxCounterId: number;
 
   /**
-   * @throws AeronError INVALID_ARGUMENT unless both buffers are aligned to 8 bytes and there is metadata for all
-   * values.
+   * @throws AeronError INVALID_ARGUMENT unless both buffers are aligned to 8 bytes and `metadata` has a record for each
+   *   counter in `values`.
    */
   constructor(metadata: AtomicBuffer, values: AtomicBuffer) {
     checkArgument('metadata', metadata, ExpectObject.atomicBuffer);
@@ -81,7 +81,7 @@ export class CountersReader {
     }
   }
 
-  /** Like `forEach`, with type id and key. */
+  /** Like `forEach`, but passes each counter's type id and key instead of its value. */
   forEachMetadata(consumer: CounterMetadataConsumer): void {
     checkArgument('consumer', consumer, Expect.function);
     for (let id = this.nextAllocated(0); id !== NULL_COUNTER_ID; id = this.nextAllocated(id + 1)) {
@@ -142,17 +142,17 @@ export class CountersReader {
     return this.valuesBuffer.getInt64Volatile(this.offsetOf(counterId));
   }
 
-  /** The value with all 64 bits, with acquire order. */
+  /** Returns the exact 64-bit value of a counter as a bigint, read with acquire ordering. */
   getCounterValueBigInt(counterId: number): bigint {
     return this.valuesBuffer.getBigInt64Volatile(this.offsetOf(counterId));
   }
 
-  /** The registration id, often a correlation id. Rounded beyond 2^53. */
+  /** Returns the registration id, which is often a correlation id. A value above 2^53 loses precision. */
   getCounterRegistrationId(counterId: number): number {
     return this.valuesBuffer.getInt64Volatile(this.offsetOf(counterId) + COUNTER_REGISTRATION_ID_OFFSET);
   }
 
-  /** The registration id with all 64 bits. */
+  /** Returns the exact 64-bit registration id as a bigint. */
   getCounterRegistrationIdBigInt(counterId: number): bigint {
     return this.valuesBuffer.getBigInt64Volatile(this.offsetOf(counterId) + COUNTER_REGISTRATION_ID_OFFSET);
   }
@@ -162,22 +162,22 @@ export class CountersReader {
     return this.valuesBuffer.getInt64(this.offsetOf(counterId) + COUNTER_OWNER_ID_OFFSET);
   }
 
-  /** An id chosen by the owner, such as the registration id of a stream; 0 if there is none. Rounded beyond 2^53. */
+  /** An id chosen by the owner, such as the registration id of a stream; 0 if there is none. Imprecise above 2^53. */
   getCounterReferenceId(counterId: number): number {
     return this.valuesBuffer.getInt64(this.offsetOf(counterId) + COUNTER_REFERENCE_ID_OFFSET);
   }
 
-  /** The reference id with all 64 bits. */
+  /** Returns the exact 64-bit reference id as a bigint. */
   getCounterReferenceIdBigInt(counterId: number): bigint {
     return this.valuesBuffer.getBigInt64Volatile(this.offsetOf(counterId) + COUNTER_REFERENCE_ID_OFFSET);
   }
 
-  /** One of CounterState. */
+  /** Returns the counter's state, as a value of `CounterState`. */
   getCounterState(counterId: number): number {
     return this.metaDataBuffer.getInt32Volatile(this.metadataOffsetOf(counterId));
   }
 
-  /** The type of the counter: see the tables of counters. Applications use types of 1000 and above. */
+  /** Returns the counter's type id, as listed in the counters reference. Applications use ids of 1000 and above. */
   getCounterTypeId(counterId: number): number {
     return this.metaDataBuffer.getInt32(this.metadataOffsetOf(counterId) + COUNTER_TYPE_ID_OFFSET);
   }
@@ -198,7 +198,7 @@ export class CountersReader {
     return this.metaDataBuffer.getUtf8(offset + COUNTER_LABEL_OFFSET, clamped);
   }
 
-  /** The memory of the key, 112 bytes. */
+  /** Returns a view of the counter's 112-byte key. */
   getCounterKey(counterId: number): AtomicBuffer {
     return this.metaDataBuffer.slice(this.metadataOffsetOf(counterId) + COUNTER_KEY_OFFSET, MAX_COUNTER_KEY_LENGTH);
   }
@@ -230,7 +230,7 @@ export class CountersReader {
     );
   }
 
-  /** A string for logs, without the counters. */
+  /** Returns a short description for logs. It does not list the counters. */
   toString(): string {
     return `CountersReader{maxCounterId=${this.maxCounterId}}`;
   }

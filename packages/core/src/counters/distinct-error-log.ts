@@ -30,11 +30,11 @@ export function alignErrorRecord(length: number): number {
 export class DistinctErrorLog {
   readonly buffer: AtomicBuffer;
   readonly #epochClock: { epochMs(): number };
-  /** Offset of the record of each error text. Bounded by the length of the log. */
+  /** The offset of each error's record, by error text. The capacity of the log bounds the size of this map. */
   readonly #offsets = new Map<string, number>();
   #nextOffset = 0;
 
-  /** @throws AeronError INVALID_ARGUMENT unless the memory starts at a multiple of 8. */
+  /** @throws AeronError INVALID_ARGUMENT unless the buffer is aligned to 8 bytes. */
   constructor(buffer: AtomicBuffer, epochClock: { epochMs(): number }) {
     if (buffer.int32.length === 0) {
       throw new AeronError(
@@ -140,7 +140,7 @@ export interface ErrorLogReport {
   readonly text: string;
 }
 
-/** Times are epoch ms. */
+/** One distinct error in an error log. Times are in epoch ms. */
 export interface DistinctError {
   readonly observationCount: number;
   readonly firstObservationMs: number;
@@ -149,7 +149,7 @@ export interface DistinctError {
   readonly text: string;
 }
 
-/** All errors of a log. */
+/** Returns all distinct errors in an error log. */
 export function distinctErrors(log: AtomicBuffer): DistinctError[] {
   const errors: DistinctError[] = [];
   readErrorLog(log, (observationCount, firstObservationMs, lastObservationMs, text) => {
@@ -227,7 +227,7 @@ export function saveErrorText(
 const FIRST_EPOCH_MS = -62_135_596_800_000;
 const LAST_EPOCH_MS = 253_402_300_799_999;
 
-/** Formats as `yyyy-MM-dd HH:mm:ss.SSS+0000`. A time outside of the calendar becomes the nearest valid one. */
+/** Formats as `yyyy-MM-dd HH:mm:ss.SSS+0000`. The time is clamped to the years 1 to 9999. */
 function formatTimestamp(epochMs: number): string {
   const time = new Date(Math.min(Math.max(epochMs, FIRST_EPOCH_MS), LAST_EPOCH_MS));
   return time.toISOString().replace('T', ' ').replace('Z', '+0000');

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Safe access to a counter that another agent or process owns and may free at any time. The driver reuses the id of a
- * freed counter, but not within the first second. Checking the counter shortly before each write therefore ensures that
- * no other counter is overwritten. For a read, the check comes after the read. See
+ * freed counter, but only after at least one second. Checking the counter shortly before each write therefore ensures
+ * that no other counter is overwritten. For a read, the check comes after the read. See
  * docs/internals/transport.md#files-and-processes.
  */
 import { fenceBeforeAcquire, storeInt32Release } from '../buffer/memory-order.ts';
@@ -114,7 +114,7 @@ export class GuardedCounter {
   readonly #lowWordIndex: number;
   readonly #stateOffset: number;
   readonly #registrationIdOffset: number;
-  /** The upper 32 bits of the last stored value. */
+  /** The upper 32 bits of the last value that `set` stored. */
   #highWord: number | undefined;
   #nextIdCheckNs = Number.NEGATIVE_INFINITY;
 
@@ -154,9 +154,9 @@ export class GuardedCounter {
   }
 
   /**
-   * Stores with release order. There must be no other writer.
+   * Stores the value with release ordering. There must be no other writer.
    *
-   * @returns false, without storing, if the counter is gone.
+   * @returns false, without storing, if the counter was freed.
    */
   set(value: number, nowNs: number): boolean {
     const isDue = nowNs >= this.#nextIdCheckNs;
@@ -176,8 +176,8 @@ export class GuardedCounter {
   }
 
   /**
-   * Stores only the low word if the high word is unchanged, which is the usual case. `AtomicCounter.set` is slower,
-   * because that method stalls until it gets the cache line back from the readers' cores.
+   * Stores only the lower 32 bits if the upper 32 bits are unchanged, which is the usual case. `AtomicCounter.set` is
+   * slower, because that method stalls until it gets the cache line back from the readers' cores.
    */
   #store(value: number): void {
     const highWord = Math.floor(value / 2 ** 32);

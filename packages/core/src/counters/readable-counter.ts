@@ -22,7 +22,7 @@ export class ReadableCounter {
 
   /** @throws AeronError INVALID_ARGUMENT if the counter is not allocated. */
   constructor(reader: CountersReader, counterId: number);
-  /** Takes the registration id as given, and does not read it from the counter. */
+  /** Uses the given registration id instead of reading it from the counter. */
   constructor(reader: CountersReader, registrationId: number, counterId: number);
   constructor(reader: CountersReader, firstId: number, secondId?: number) {
     checkArgument('reader', reader, ExpectObject.countersReader);
@@ -49,17 +49,17 @@ export class ReadableCounter {
     return this.values.getInt64Volatile(this.offset);
   }
 
-  /** The value without memory order, for statistics. */
+  /** Returns the value without memory ordering, so it may be stale. That is sufficient for statistics. */
   getPlain(): number {
     return this.values.getInt64(this.offset);
   }
 
-  /** The value with all 64 bits. */
+  /** Returns the exact 64-bit value as a bigint. */
   getBigInt(): bigint {
     return this.values.getBigInt64Volatile(this.offset);
   }
 
-  /** One of CounterState. */
+  /** The counter's state, as a value of `CounterState`. */
   get state(): number {
     return this.reader.getCounterState(this.counterId);
   }

@@ -33,7 +33,7 @@ export function levelOf(code: LogCode): LogLevel {
   return code in INFO_CODES ? 'info' : code in WARNING_CODES ? 'warn' : 'error';
 }
 
-/** The log message that replaces dropped messages. */
+/** Creates the warning that reports how many log messages were dropped. */
 export function droppedLogMessage(count: number, timeMs: number): LogMessage {
   const message = `log messages were dropped: count=${count}`;
   return { timeMs, level: 'warn', code: 'LOG_DROPPED', component: 'log', message, fields: { count } };
@@ -52,7 +52,7 @@ export function withoutErrors(logger: Logger): Logger {
  * the component launches, and adds the component's member id to their messages.
  */
 export class ComponentLogger implements Logger {
-  /** Set by the component, or taken from the log messages of its subcomponents. */
+  /** The member id to add to log messages. It is set by the component, or copied from a subcomponent's messages. */
   memberId: number | undefined;
   readonly #component: string;
   readonly #target: Logger;
@@ -95,7 +95,7 @@ export class ComponentLogger implements Logger {
       this.log('PROBLEM_RESOLVED', withFields`${message} (problem=${code} durationMs=${elapsedMs()})`);
   }
 
-  /** @returns a function that returns the whole milliseconds since this call. */
+  /** @returns a function that returns the milliseconds elapsed since this call, rounded to an integer. */
   startTimer(): () => number {
     const startNs = this.#clock.nanoTime();
     return () => Math.round((this.#clock.nanoTime() - startNs) / 1e6);

@@ -7,10 +7,7 @@
 import type { LogMessage } from '@aeron/base/internal';
 
 const PERIOD_NS = 60e9;
-/**
- * This many duplicates of a message are still written in each deduplication period, so that a reader sees their
- * frequency.
- */
+/** A message is written up to this many times per deduplication period, so that a reader can see its frequency. */
 const REPEATS_PER_PERIOD = 3;
 /**
  * The maximum number of distinct messages that are tracked. Above this number, the oldest deduplication period ends

@@ -16,7 +16,7 @@ import {
 import { standardOutput } from '../platform/node/line-output.ts';
 import { droppedLogMessage, LOG_LEVELS } from './component-logger.ts';
 
-/** Plain data, from which another thread can create an equivalent logger. */
+/** The options of a standard logger. They are plain data, so that another thread can create an equivalent logger. */
 export interface StandardLogOptions {
   readonly logLevel: LogLevel;
   readonly logFormat?: 'text' | 'json';
@@ -28,7 +28,7 @@ export interface StandardLogOptions {
 
 export interface StandardLogger extends Logger {
   readonly standardOptions: StandardLogOptions;
-  /** Forwards a line that a child process formatted. */
+  /** Writes a log line that a child process has already formatted. */
   writeLine(line: string): void;
 }
 
@@ -48,7 +48,7 @@ export function standardLogger(options: StandardLogOptions): StandardLogger {
   return { ...logger, standardOptions: options, writeLine };
 }
 
-/** Reads the level from a line in either format. Any other output of a child process counts as `info`. */
+/** Reads the level from a log line in text or JSON format. Any other output of a child process counts as `info`. */
 function levelOfLine(line: string): LogLevel {
   const [, text, json] = /^(?:\[\d+\] )?\S+Z (WARN|ERROR) |^\{"time":"[^"]+","level":"(warn|error)"/.exec(line) ?? [];
   return (text?.toLowerCase() ?? json ?? 'info') as LogLevel;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Makes this process the owner of a server's directory: that of an archive, or of a member or service of a cluster.
+ * Makes this process the owner of the directory of a server (an archive, a cluster member or a clustered service).
  * Fails if another process owns the directory. The last owner is known to be dead, and the mark file can be claimed, if
  * any of these holds:
  *
- *  - it exited cleanly, or its last heartbeat is older than the liveness timeout;
- *  - it held the file lock, that lock is free now, and the machine was not restarted since;
- *  - it sent no heartbeat during a wait of the liveness timeout. This covers owners in other containers and on
- *    other machines, whose process ids mean nothing here, and owners whose clock was ahead.
+ * - it exited cleanly, or its last heartbeat is older than the liveness timeout;
+ * - it held the file lock, that lock is free now, and the machine was not restarted since;
+ * - it sent no heartbeat during a wait of the liveness timeout. This covers owners in other containers and on other
+ *   machines, whose process ids mean nothing here, and owners whose clock was ahead.
  *
  * @source agrona/MarkFile, aeron-archive/ArchiveMarkFile, aeron-cluster/ClusterMarkFile
  */
@@ -25,7 +25,7 @@ import { deleteUnfinished, MarkFile } from './mark-file.ts';
 import { lockScopeOf, MarkFileHeader, type MarkFileLayout, MESSAGE_HEADER_LENGTH } from './mark-file-header.ts';
 
 const DEFAULT_LIVENESS_TIMEOUT_MS = 10_000;
-/** The minimum space for the error log in the file. With less space, errors are recorded in process memory. */
+/** The minimum size of the error log in the mark file. If less space is left, errors are kept in process memory. */
 const ERROR_LOG_MIN_LENGTH = 64 * 1024;
 
 export interface MarkFileOptions extends SaveErrorsOptions {
@@ -35,13 +35,13 @@ export interface MarkFileOptions extends SaveErrorsOptions {
    * The length of the whole file in bytes, including its error log. An existing file that is longer is not shortened.
    */
   readonly length: number;
-  /** Writes the message header at the start of the file, and nothing else. */
+  /** Writes only the SBE message header, at the start of the file. */
   readonly writeMessageHeader: (buffer: AtomicBuffer) => void;
   /**
    * Checks an existing file before the claim changes the file. The file's version is 0 if the server's first start was
    * interrupted.
    *
-   * @returns the layout of the file if the file has an old layout. The file is then converted.
+   * @returns the file's layout if it is an old one, which makes `claimMarkFile` convert the file.
    * @throws Error if this release can't use the file.
    */
   readonly checkExisting?: (buffer: AtomicBuffer) => MarkFileLayout | undefined;
@@ -50,12 +50,9 @@ export interface MarkFileOptions extends SaveErrorsOptions {
    * is deleted.
    */
   readonly failedVersion?: number;
-  /**
-   * How old an owner's timestamp must be for the owner to count as dead. Owners update their timestamp every second.
-   * Default 10 000.
-   */
+  /** The heartbeat age at which an owner counts as dead; default 10,000. Owners write a heartbeat every second. */
   readonly livenessTimeoutMs?: number;
-  /** Aborts the wait for the last owner. */
+  /** Aborts the wait that checks whether the previous owner is still alive. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -132,7 +129,7 @@ export async function startWithMarkFile<T>(
   }
 }
 
-/** The claimed file, as the later steps of `claimMarkFile` need it. */
+/** The state of the claimed file, which `claimMarkFile` passes to its helpers. */
 interface Claim {
   readonly buffer: AtomicBuffer;
   /** The layout from which the file must be converted, or undefined if it has the current layout. */
@@ -160,7 +157,7 @@ function isUsed(buffer: AtomicBuffer): boolean {
   return buffer.getBigInt64(0) !== 0n;
 }
 
-/** Saves the errors of the last owner, and returns the memory for new ones. */
+/** Saves the previous owner's errors to a text file, and returns the buffer for the new error log. */
 function openErrorLog(
   platform: MarkFilePlatform,
   options: MarkFileOptions,
@@ -180,8 +177,8 @@ function openErrorLog(
 }
 
 /**
- * Converts an old layout, and writes the fields that `MarkFileLayout` names. Other processes see the file as claimed
- * during all of these writes.
+ * Converts the file if it has an old layout, and writes the owner's fields (see `MarkFileLayout`). Other processes see
+ * the file as claimed during all of these writes.
  */
 function writeOwner(
   { clock, host }: MarkFilePlatform,
@@ -242,7 +239,10 @@ export interface PreviousOwnerOptions {
   readonly signal: AbortSignal | undefined;
 }
 
-/** Waits to claim the file. @throws AeronError ACTIVE_MARK_FILE if the owner is alive; the signal's reason. */
+/**
+ * Waits until the previous owner is known to be dead, then claims the file.
+ * @throws AeronError ACTIVE_MARK_FILE if the owner is alive; the signal's reason.
+ */
 export async function awaitClaim(
   { clock, host, scheduler }: Pick<Platform, 'clock' | 'host' | 'scheduler'>,
   options: PreviousOwnerOptions,
@@ -265,15 +265,14 @@ export async function awaitClaim(
     }
     await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve, true));
   }
-  // Java Aeron does not update its timestamp while it starts, so only the process id shows whether such an owner is
-  // alive.
+  // Java Aeron does not update its timestamp while it starts, so check a starting Java owner by its process id.
   if (header.isStartingElsewhere && header.pid !== host.pid && host.isProcessAlive(header.pid)) {
     throw activeMarkFileError(path, withFields`another process is starting: pid=${header.pid}`);
   }
   const lastMs = header.activityTimestampMs;
   const isUnchanged = lastMs === seenMs || header.isFree(clock.epochMs(), livenessTimeoutMs);
   if (!isUnchanged || !header.tryClaim(lastMs, clock.epochMs())) {
-    throw activeMarkFileError(path, withFields`another process just claimed it: pid=${header.pid}`);
+    throw activeMarkFileError(path, withFields`another process just claimed the file: pid=${header.pid}`);
   }
 }
 
@@ -284,10 +283,10 @@ function activeMarkFileError(path: string, reason: MessageText): AeronError {
   );
 }
 
-// The errors of the last owner of a mark file, which are moved to a text file.
+// Options for saving the previous owner's errors from the mark file to a text file.
 
 export interface SaveErrorsOptions {
-  /** Start of the path of the text file. Date and time follow. */
+  /** The prefix of the text file's path. The date and time are appended to it. */
   readonly pathPrefix: string;
   readonly logger: ComponentLogger;
 }
@@ -296,7 +295,7 @@ export interface SaveErrorsOptions {
  * Writes the errors to a text file and clears the log. Never fails: if the file can't be written, the errors stay in
  * the log, and the next start retries.
  *
- * @returns where new errors may be recorded: 0, or the end of the errors that could not be saved.
+ * @returns the offset at which to record new errors: 0, or the end of the errors that could not be saved.
  */
 export function saveOldErrors(
   platform: Pick<Platform, 'files' | 'clock'>,
@@ -322,14 +321,14 @@ export function saveOldErrors(
   const hasOnlyWarnings = distinctErrors(errorLog).every(({ text }) => isWarningText(text));
   errorLog.setMemory(0, usedLength, 0);
   if (hasOnlyWarnings) {
-    logger.log('PREVIOUS_RUN', withFields`notices from the previous run saved to: path=${path}`);
+    logger.log('PREVIOUS_RUN', withFields`warnings from the previous run saved to: path=${path}`);
   } else {
     logger.log('PREVIOUS_RUN_ERRORS', withFields`errors from the previous run saved to: path=${path}`);
   }
   return 0;
 }
 
-/** Where the next error would be recorded. */
+/** Returns the offset at which the next error would be recorded. */
 function usedErrorLogLength(errorLog: AtomicBuffer): number {
   let offset = 0;
   while (offset + 4 <= errorLog.capacity) {
@@ -338,7 +337,7 @@ function usedErrorLogLength(errorLog: AtomicBuffer): number {
       return offset;
     }
     if (length > errorLog.capacity - offset) {
-      break; // corrupt
+      break; // the length is corrupt, so treat the log as full
     }
     offset += alignErrorRecord(length);
   }

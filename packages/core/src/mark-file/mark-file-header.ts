@@ -2,9 +2,9 @@
 /**
  * The mark file header fields that record who owns the server's directory, and whether that owner is alive.
  *
- * Java Aeron detects an owner by its activity timestamp alone. Here the owner also locks the file, and records that
- * fact with a marker (`lockMark`) in unused header bytes. If the header has that marker but the lock is free, the
- * owner's process has exited. A restart then need not wait until the timestamp is old.
+ * Java Aeron detects an owner by its activity timestamp alone. In this implementation, the owner also locks the file,
+ * and records that fact with a marker (`lockMark`) in unused header bytes. If the header has that marker but the lock
+ * is free, the owner's process has exited. A restart then need not wait until the timestamp is old.
  */
 
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
@@ -16,20 +16,23 @@ import type { Host } from '../platform/platform.ts';
  * field must be a multiple of 8.
  */
 export interface MarkFileLayout {
-  /** Semantic version, int32. 0 until the first start has completed. */
+  /** The offset of the semantic version (int32). The version is 0 until the first startup has completed. */
   readonly version: number;
-  /** Last heartbeat, epoch ms, int64. -1 after a clean shutdown; the largest int64 while a Java component starts. */
+  /**
+   * The offset of the last heartbeat (int64, epoch ms). It is -1 after a clean shutdown, and the maximum int64 while a
+   * Java component starts.
+   */
   readonly activityTimestamp: number;
-  /** Epoch ms, int64. */
+  /** The offset of the owner's start time (int64, epoch ms). */
   readonly startTimestamp: number;
-  /** Process id, int64. */
+  /** The offset of the owner's process id (int64). */
   readonly pid: number;
   /**
    * The offset of the marker that shows that the owner has locked the file. The marker takes 8 bytes that Java Aeron
    * doesn't use.
    */
   readonly lockMark: number;
-  /** The distinct error log, up to the end of the file. */
+  /** The offset of the error log, which extends to the end of the file. */
   readonly errorLog: number;
 }
 
@@ -65,7 +68,7 @@ export class MarkFileHeader {
     return this.#buffer.getInt64Volatile(this.#layout.activityTimestamp);
   }
 
-  /** Whether a Java component has claimed the file and not completed its start. */
+  /** Whether a Java Aeron component has claimed the file and is still starting. */
   get isStartingElsewhere(): boolean {
     return this.activityTimestampMs === INT64_MAX_AS_NUMBER;
   }
@@ -81,7 +84,7 @@ export class MarkFileHeader {
    * implementation tries to claim the file too.
    */
   tryClaim(expectedMs: number, nowMs: number): boolean {
-    // The exchange uses BigInts, because a corrupt timestamp may have more bits than a number holds.
+    // Use BigInts for the compare-and-swap, because a corrupt timestamp may exceed the safe integer range.
     const { bigInt64 } = this.#buffer;
     const index = this.#layout.activityTimestamp / bigInt64.BYTES_PER_ELEMENT;
     const exact = Atomics.load(bigInt64, index);
@@ -103,9 +106,9 @@ export class MarkFileHeader {
   }
 
   /**
-   * Whether the owner that the header names has locked the file within this lock scope. A lock scope identifies a
-   * kernel (see `lockScopeOf`). If another implementation claims the file, that claim changes the owner's fields, and
-   * the stored mark no longer matches them.
+   * Whether the stored lock marker shows that the owner locked the file on the kernel that `lockScope` identifies (see
+   * `lockScopeOf`). If another Aeron implementation has since claimed the file, it has changed the owner's fields, so
+   * the marker no longer matches them.
    */
   isLockMarked(lockScope: string): boolean {
     return (
@@ -150,7 +153,7 @@ function hash(text: string, seed: number): number {
   return value >>> 0;
 }
 
-/** Length of the header in front of each SBE message, also in a mark file. */
+/** Length of the header that precedes each SBE message. A mark file starts with such a header too. */
 export const MESSAGE_HEADER_LENGTH = 8;
-/** Offset of the schema id in that header. */
+/** Offset of the schema id in the SBE message header. */
 export const SCHEMA_ID_OFFSET = 4;

@@ -24,7 +24,7 @@ export interface ClaimedMarkFile {
 
 export class MarkFile {
   readonly path: string;
-  /** The whole file. The owner writes its own fields of the header here before `signalReady`. */
+  /** The entire file. Before `signalReady`, the server writes its component-specific header fields here. */
   readonly buffer: AtomicBuffer;
   /** Memory for a DistinctErrorLog. */
   readonly errorLog: AtomicBuffer;
@@ -41,7 +41,7 @@ export class MarkFile {
     this.#cancelOnExit = claimed.platform.host.onExit(() => this.close());
   }
 
-  /** Completes the start by writing the version. Other processes read the header from then on. */
+  /** Marks startup as complete by writing the version. Other processes read the header only once it has a version. */
   signalReady(version: number, nowMs: number): void {
     const { header, mapped } = this.#claimedFile;
     this.#isReady = true;
@@ -97,8 +97,8 @@ export class MarkFile {
 }
 
 /**
- * Deletes the mark file after a failed first start. The file has no version yet. If the file stayed, other
- * implementations would wait for a version to be written.
+ * Deletes the mark file after a failed first startup. Such a file has no version, so other Aeron implementations would
+ * keep waiting for one.
  */
 export function deleteUnfinished(files: Files, file: OpenFile): void {
   try {
@@ -106,7 +106,7 @@ export function deleteUnfinished(files: Files, file: OpenFile): void {
       files.deleteFile(file.path);
     }
   } catch {
-    // The error is ignored, because this implementation can start even if an unfinished mark file is left.
+    // Ignore the error, because this implementation can start even if a mark file without a version remains.
   }
 }
 
@@ -128,7 +128,7 @@ export function updateMarkFileLink(files: Files, linkPath: string, directory: st
   }
 }
 
-/** The directory of the mark file: the one that the link file names, if there is one. */
+/** Returns the mark file's directory: the target of the link file if that exists, and otherwise `directory`. */
 export function findMarkDirectory(files: Files, linkPath: string, directory: string): string {
   return files.kind(linkPath) === 'file' ? new TextDecoder().decode(files.read(linkPath)).trim() : directory;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Whole-file updates that survive a power failure. */
+/** Replaces files atomically and durably, so that an update survives a power failure. */
 import type { FileMode, FileSync, Files, OpenFile } from './platform.ts';
 
 /** The error codes for a missing permission. Windows uses EPERM. */
@@ -59,10 +59,7 @@ export function startFileSync(files: Files, path: string, includesMetadata = fal
   return withOpenFile(files, path, 'read-write', (file) => file.startSync(includesMetadata));
 }
 
-/**
- * Syncs a directory's ancestors. The ancestors may be newly created, and a power failure could remove an unsynced
- * directory with its content.
- */
+/** Syncs a directory's ancestors. They may be new, and a power failure can lose an unsynced directory and its files. */
 export function syncParentDirectories(files: Files, directory: string): void {
   Array.from(syncEachParentDirectory(files, directory));
 }

@@ -2,8 +2,8 @@
 /** File names that are derived from names which users choose. */
 
 /**
- * Writes each capital letter as `+` and its lowercase letter, because the file systems of macOS and Windows ignore
- * case. Names that differ only in case then have different files.
+ * Escapes each capital letter, so that `A` becomes `+a`. Names that differ only in case then map to different files,
+ * even on the case-insensitive file systems of macOS and Windows.
  *
  * @param name ASCII characters other than `+`.
  */

@@ -6,7 +6,7 @@
 import { AeronError, withFields } from '@aeron/base/internal';
 import type { MapOptions } from './platform.ts';
 
-/** A range inside of its file. */
+/** A byte range that lies within a file. */
 export interface MapRange {
   readonly offset: number;
   readonly length: number;
@@ -42,10 +42,10 @@ export function checkNewLength(path: string, length: number): void {
 const SPACE_CODES = new Set(['ENOSPC', 'EDQUOT']);
 
 /**
- * Converts an error of the operating system to an AeronError: STORAGE_SPACE or FILE_ACCESS, by its code. Returns an
- * AeronError as it is.
+ * Converts an operating system error to an AeronError with the code STORAGE_SPACE or FILE_ACCESS. Returns an AeronError
+ * unchanged.
  *
- * @param length of a file to be created, in bytes.
+ * @param length the length in bytes of the file that was being created, if any.
  */
 export function asFileError(error: unknown, action: string, path: string, length?: number): AeronError {
   if (error instanceof AeronError) {

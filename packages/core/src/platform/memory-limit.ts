@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Divides the memory limit of a container. Files in `/dev/shm` count against that limit, regardless of the size of that
- * file system.
+ * Divides a container's memory limit between shared memory and the heap. Files in `/dev/shm` count against that limit,
+ * regardless of the size of that file system.
  */
 
 /**
@@ -13,7 +13,7 @@ const SHARED_MEMORY_FRACTION = 2 / 5;
 /** The memory limit of a container (cgroup). */
 export interface MemoryLimit {
   readonly limitBytes: number;
-  /** The part of the limit that in-memory files may take. */
+  /** The part of the limit that in-memory files, such as those in `/dev/shm`, may use. */
   readonly allowedBytes: number;
   /** The bytes that in-memory files may still use. */
   readonly freeBytes: number;

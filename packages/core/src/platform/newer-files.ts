@@ -8,8 +8,8 @@ import { withOpenFile } from './durable-files.ts';
 import type { Files } from './platform.ts';
 
 /**
- * The errors for which this check skips a file. The code that reads the file later reports the problem or repairs the
- * file, and also checks the format headers again.
+ * The check skips a file that fails with one of these errors. The code that later reads the file reports the problem or
+ * repairs the file, and also checks the format headers.
  */
 const UNREADABLE_CODES: ReadonlySet<unknown> = new Set(['ENOENT', 'ENOTDIR', 'EISDIR', 'EIO', 'EACCES', 'EPERM']);
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The boundary to the operating system. All other code gets these interfaces passed in, and uses no `node:*` module,
- * socket, file, clock or thread directly. That is why a whole system can run in one thread with virtual time. Each
- * interface has a real implementation (platform/node), a simulated one (platform/sim), and a conformance suite that
- * both pass (platform/conformance).
+ * socket, file, clock or thread directly. This lets a simulation run a whole system in one thread with virtual time.
+ * Each interface has a real implementation (platform/node), a simulated one (platform/sim), and a conformance suite
+ * that both pass (platform/conformance).
  */
 
 import type { Scheduler } from '@aeron/base/internal';
@@ -20,7 +20,10 @@ export const PORT_MAX = 65_535;
 export interface Clock {
   /** Wall clock, ms since the Unix epoch. */
   epochMs(): number;
-  /** Monotonic time in ns. Its zero is arbitrary and the same for all threads of a process. Exact for 104 days. */
+  /**
+   * Monotonic time in ns. Its origin is arbitrary, but the same for all threads of a process. It stays a safe integer
+   * for 104 days.
+   */
   nanoTime(): number;
   /**
    * Makes `nanoTime`, in all threads, leave out the periods in which the whole process was paused. The caller must then
@@ -63,13 +66,13 @@ export interface OpenFile {
   /** Like `nextHole`, but returns the start of the next written data. */
   nextData(position: number): number | undefined;
   /**
-   * Whether a write lost in a power failure always leaves a hole. This is not guaranteed on systems without
+   * Whether data lost in a power failure always shows up as a hole. This is not guaranteed on systems without
    * `posix_fallocate`, whose file systems may fill a gap with zeros.
    */
   readonly areHolesExact: boolean;
   /**
    * Asks the operating system to evict the file's cached pages, except dirty ones. On ext4, reserved space counts as a
-   * hole only while that space is not cached. Does nothing where there is no such call.
+   * hole only while that space is not cached. Does nothing if the operating system has no such call.
    */
   dropCache(): void;
   /** Reads into `target`. @returns the bytes read, which are fewer than `length` only at the end of the file. */
@@ -83,18 +86,18 @@ export interface OpenFile {
   truncate(length: number): void;
   /**
    * Reserves disk space for the first `length` bytes, so that writing them later can't fail with ENOSPC. A shorter file
-   * is extended with zeros, a longer one keeps its length. If the call fails, the length is unchanged. Where the file
-   * system can't reserve space in an existing part of the file, only the new part is reserved. That part is then
-   * written with zeros, so it is not a hole.
+   * is extended with zeros, a longer one keeps its length. If the call fails, the length is unchanged. On a file system
+   * that can't reserve space in an existing part of the file, only the appended part is reserved. It is reserved by
+   * writing zeros, so it is not a hole.
    *
    * @param reservedLength the bytes at the start that an earlier call reserved. Skipping those bytes saves time.
    */
   allocate(length: number, reservedLength?: number): void;
-  /** Returns once content and length are durable. Enough to read the file back after a power failure. */
+  /** Blocks until the content and the length are durable, like `fdatasync`. The data then survives a power failure. */
   syncData(): void;
   /**
-   * Like `syncData`, with the other metadata, such as the modification time. Neither covers the file's name: see
-   * `Files.syncDirectory`.
+   * Like `syncData`, but also syncs metadata such as the modification time. Neither method makes the file's directory
+   * entry durable: see `Files.syncDirectory`.
    */
   sync(): void;
   /**
@@ -112,7 +115,7 @@ export interface OpenFile {
    * file system has no such locks.
    */
   tryLock(): 'locked' | 'busy' | 'unsupported';
-  /** Closes the writer. Idempotent. */
+  /** Closes the file. Idempotent. */
   close(): void;
   /** Closes a read-only file in the background, because freeing the pages of a deleted file can be slow. */
   startClose(): void;
@@ -130,7 +133,7 @@ export interface FileSync {
 
 /**
  * Access to files and directories. Errors have the operating system's code in `code` (ENOENT, EACCES, ENOSPC, EEXIST,
- * …), or FILE_ACCESS for a symbolic link that another user could have placed.
+ * …), or FILE_ACCESS if the path is a symbolic link that another user could have created.
  */
 export interface Files {
   kind(path: string): PathKind;
@@ -156,20 +159,20 @@ export interface Files {
   /** Deletes a directory with everything in it. A no-op if it does not exist. */
   deleteTree(path: string): void;
   /**
-   * Atomic within one file system: replaces `to` if that exists, and others see either the old or the new file.
-   * Windows refuses to replace a file that is open, with EPERM.
+   * Renames a file, and replaces `to` if it exists. Within one file system this is atomic: readers see either the old
+   * or the new file. Windows refuses to replace a file that is open, with EPERM.
    */
   rename(from: string, to: string): void;
-  /** Returns once the names in the directory are durable: files created, renamed and deleted in it. */
+  /** Blocks until the directory's entries are durable, including the creation, renaming and deletion of files. */
   syncDirectory(path: string): void;
   /** Like `syncDirectory`, without blocking the thread: see `OpenFile.startSync`. */
   startDirectorySync(path: string): FileSync;
   read(path: string): Uint8Array;
-  /** Replaces the content. */
+  /** Replaces the file's content. */
   write(path: string, content: Uint8Array): void;
   append(path: string, content: Uint8Array): void;
   open(path: string, mode: FileMode): OpenFile;
-  /** Number of syncs that run in the background, started by this thread. */
+  /** The number of background syncs that this thread has started and that have not completed. */
   readonly pendingSyncCount: number;
   /**
    * Calls `listener` whenever a background sync that this thread started completes.
@@ -222,7 +225,7 @@ export interface MapOptions {
   readonly access: 'read-write' | 'read-only';
   /** Offset in the file, a multiple of the page size; default 0. */
   readonly offset?: number;
-  /** Bytes; default: up to the end of the file. */
+  /** The number of bytes to map; default: up to the end of the file. */
   readonly length?: number;
 }
 
@@ -231,7 +234,7 @@ export interface MapOptions {
  * FILE_ACCESS (missing, access denied, or exists already) and STORAGE_SPACE (disk full).
  */
 export interface FileMapper {
-  /** Providers in use: `koffi`, `mmap-io`, `mmap-io, koffi` (the first one that can map the range) or `sim`. */
+  /** The mapping libraries in use: `koffi`, `mmap-io`, `sim`, or `mmap-io, koffi`, which tries both in that order. */
   readonly name: string;
   map(path: string, options: MapOptions): MappedFile;
   /**
@@ -284,7 +287,7 @@ export interface DatagramOptions {
   /** The requested length of the receive buffer in bytes; default: that of the operating system. */
   readonly receiveBufferLength?: number;
   readonly sendBufferLength?: number;
-  /** Whether the socket receives high-volume streams. Then several datagrams can be received as one; see `poll`. */
+  /** Whether the socket receives high-volume streams. If so, the kernel may coalesce datagrams; see `poll`. */
   readonly isBulkReceiver?: boolean;
   /**
    * Called when a datagram arrives at a socket that had none waiting, to wake the code that polls the socket. The
@@ -304,8 +307,8 @@ export type DatagramHandler = (
 ) => void;
 
 /**
- * Called for several datagrams that a bulk receiver got as one message. They are contiguous in `buffer`, and all but
- * the last are `segmentLength` bytes long.
+ * Called for several datagrams that the kernel coalesced into one message (see `isBulkReceiver`). They are contiguous
+ * in `buffer`, and all but the last are `segmentLength` bytes long.
  *
  * @returns whether the handler consumed them all. Otherwise the `DatagramHandler` gets them one by one.
  */
@@ -352,21 +355,21 @@ export interface DatagramSocket {
    */
   readonly burstLength: number;
   /**
-   * Delivers at most `limit` datagrams. Several datagrams that a bulk receiver got as one coalesced message count as
-   * one. If a poll stops below its limit and leaves datagrams behind, `onReadable` is called for them.
+   * Delivers at most `limit` datagrams. Datagrams that the kernel coalesced count as one. If a poll returns before
+   * reaching its limit although datagrams remain, `onReadable` is called for them.
    *
-   * @param onBatch may take a coalesced message as a whole. If `onBatch` declines, `handler` gets the datagrams one by
-   * one. A socket need not call `onBatch`.
+   * @param onBatch may handle coalesced datagrams all at once. If it returns false, `handler` gets them one by one. A
+   *   socket need not call `onBatch`.
    * @returns number of bytes received.
    */
   poll(handler: DatagramHandler, context: number, limit: number, onBatch?: DatagramBatchHandler): number;
   /**
    * Sends one datagram to the connected address, or to `target`. The caller can reuse `source` afterwards.
    *
-   * @returns number of bytes sent: `length`, or 0 if the socket can't send now or the peer refused the connection.
-   * Count a result of 0 as a short send.
+   * @returns number of bytes sent: `length`, or 0 if the socket can't send now or the peer refused the connection. The
+   *   caller should count a result of 0 in the short sends counter.
    * @throws Error with `code` for a permanent problem (EMSGSIZE, EACCES, …). Some platforms report the problem late,
-   * and then the next `send` throws.
+   *   and then the next `send` throws.
    */
   send(source: Uint8Array, offset: number, length: number, target?: SocketAddress): number;
   /**
@@ -397,7 +400,7 @@ export interface DatagramSocket {
 
 /** Opens datagram sockets. */
 export interface Datagrams {
-  /** `dgram`, `batch`, `offload` or `sim`. */
+  /** The name of the transport: `dgram`, `batch`, `offload` or `sim`. */
   readonly name: string;
   open(options: DatagramOptions): DatagramSocket;
   interfaces(): readonly NetworkInterface[];
@@ -407,15 +410,15 @@ export interface Datagrams {
    */
   readonly wait: ((timeoutNs: number) => void) | undefined;
   /**
-   * Calls `onReadable` of each socket that has a datagram and was polled before. Absent if datagrams arrive on the
-   * event loop.
+   * Calls `onReadable` for each socket that has a waiting datagram and has been polled at least once. Absent if
+   * datagrams arrive on the event loop.
    */
   readonly scan?: (() => void) | undefined;
   /** The operating system's default and maximum length of socket buffers, in bytes; 0 if unknown. */
   bufferLimits(): Promise<SocketBufferLimits>;
 }
 
-/** Lengths in bytes as reported by the operating system (Linux reports twice the configured length); 0 if unknown. */
+/** Socket buffer lengths in bytes, as the operating system reports them (Linux doubles them); 0 if unknown. */
 export interface SocketBufferLimits {
   readonly defaultReceive: number;
   readonly maxReceive: number;
@@ -481,8 +484,8 @@ export interface Threads {
   /** Blocks the calling thread. */
   park(durationNs: number): void;
   /**
-   * Creates a Lag, which decides when one agent falls behind the other agents (docs/internals/testing.md#simulation).
-   * Only a simulation has this function.
+   * Creates a `Lag`, which simulates preemption of one agent's thread (docs/internals/testing.md#simulation). Only a
+   * simulated platform has this function.
    */
   readonly newLag?: (() => Lag) | undefined;
 }
@@ -509,7 +512,7 @@ export interface Host {
   /** `linux`, `darwin`, `win32`, … */
   readonly operatingSystem: string;
   readonly hasSharedMemoryDirectory: boolean;
-  /** Whether `MappedFile.discard` can work here. A file system may still reject the call. */
+  /** Whether this platform supports `MappedFile.discard`. A file system may still reject the call. */
   readonly canFreePages: boolean;
   /** Environment variables. */
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -519,11 +522,11 @@ export interface Host {
   readonly threadId: number;
   /** Id of the PID namespace in which `pid` and `threadId` are valid. 0 if the platform has none. */
   readonly pidNamespace: number;
-  /** Changes when the machine is restarted. Undefined if the platform has no such id. */
+  /** An id that changes when the machine is restarted. Undefined if the platform has no such id. */
   readonly bootId: string | undefined;
   /**
-   * How many bytes of long-lived objects the heap of the calling thread can hold. This is at most half of the memory of
-   * the cgroup or the machine.
+   * The size in bytes of the calling thread's old-generation heap. This is at most half of the memory of the cgroup or
+   * the machine.
    */
   readonly heapBytes: number;
   /** The memory limit of the cgroup, or else the memory of the machine, in bytes. */
@@ -538,7 +541,7 @@ export interface Host {
    * the threads of `Threads.spawn` are known.
    */
   isOwnThread(id: number): boolean;
-  /** Whether the process accepts a debugger. */
+  /** Whether a debugger can attach to the process, as with `--inspect`. */
   isDebugged(): boolean;
   /**
    * Calls `callback` when this thread exits: normally, by `process.exit`, or after an uncaught exception. The callback
@@ -556,7 +559,7 @@ export interface Host {
    * @returns a function that removes the callback.
    */
   onBeforeExit?(callback: () => void): () => void;
-  /** Starts to measure the calling thread. Absent in a simulation. */
+  /** Starts to measure the calling thread's CPU, sync and garbage collection times. Absent in a simulation. */
   watchThread?(): ThreadWatch;
   /**
    * Runs a function, and interrupts it after about the given CPU time. Each call starts a watchdog thread. An
@@ -634,7 +637,7 @@ export interface WakePipeWriter {
   close(): void;
 }
 
-/** Why a wait ended. `woken`: by the wake pipe or a datagram. `event-loop`: the event loop has events to deliver. */
+/** Why a wait ended. `woken` means a wake pipe signal or a datagram. `event-loop` means pending event loop work. */
 export type WaitResult = 'timeout' | 'woken' | 'event-loop';
 
 /** Wakes sleeping threads, even in other processes. A wake pipe has a path, and the permissions of a file. */
@@ -653,9 +656,12 @@ export interface WakePipes {
   claim(path: string): WakePipe | undefined;
   /** Opens a wake pipe for writing. @returns undefined if access is denied, or if the path is not a wake pipe. */
   open(path: string): WakePipeWriter | undefined;
-  /** Gives this core to another thread that is waiting for it. */
+  /** Yields the CPU core to another thread that is waiting for it. */
   yieldCpu(): void;
-  /** Blocks the thread. Timers of the event loop do not end the wait. Undefined if threads can't block. */
+  /**
+   * Blocks the thread until a wake-up or the timeout. Event loop timers do not end the wait. Undefined if threads can't
+   * block.
+   */
   readonly wait: ((wakePipe: WakePipe | undefined, timeoutNs: number) => WaitResult) | undefined;
 }
 

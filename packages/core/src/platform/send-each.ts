@@ -23,9 +23,8 @@ export function sendEach(
 }
 
 /**
- * Sends one datagram of a batch, and returns whether the socket accepted the datagram. Only an error of the first
- * datagram is thrown. An error of a later datagram is left to the next call, as with a system call for several
- * datagrams.
+ * Sends one datagram of a batch, and returns whether the socket accepted it. As with `sendmmsg`, only the first
+ * datagram's error is thrown. If a later datagram fails, the next call starts with it and throws then.
  */
 function trySendOne(
   socket: Pick<DatagramSocket, 'send'>,

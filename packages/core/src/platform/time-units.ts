@@ -5,8 +5,8 @@ export { NS_PER_MS } from '@aeron/base/internal';
 export const NS_PER_SECOND = 1_000_000_000;
 
 /**
- * Returns a monotonic time in ns that keeps running while the process is paused. Use it for timers and ages, and use
- * `nanoTime` for timeouts.
+ * Returns a monotonic time in ns that keeps running while the process is paused. Use it for timers and ages, but use
+ * `nanoTime` for timeouts, which must not count such pauses.
  */
 export function elapsedNs(clock: Pick<Clock, 'elapsedNs' | 'nanoTime'>): number {
   return clock.elapsedNs?.() ?? clock.nanoTime();

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Replaces the unreadable blocks of a file with filler bytes. An unreadable sector would make every start fail, and
- * would crash a process that maps the file. Filler bytes are ordinary corruption, which the file's reader can repair.
+ * would crash a process that maps the file. To the code that reads the file, filler bytes look like ordinary
+ * corruption, which it can repair.
  */
 import { type MessageText, withFields } from '@aeron/base/internal';
 import { parentDirectory, writeReplacement } from './durable-files.ts';
@@ -9,11 +10,9 @@ import type { Files, OpenFile } from './platform.ts';
 
 const BLOCK_LENGTH = 4096;
 const READ_LENGTH = 16 * BLOCK_LENGTH;
-/** A block counts as lost after this many failed reads in a row. */
+/** A block counts as unreadable after this many consecutive failed reads. */
 const READ_ATTEMPTS = 3;
-/**
- * The byte that fills a lost block. The value is not zero, because zeros would look like a part that was never written.
- */
+/** The byte that fills an unreadable block. It is not zero, because zeros would look like unwritten space. */
 const FILLER_BYTE = 0xff;
 
 /**

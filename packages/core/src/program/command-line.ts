@@ -40,20 +40,23 @@ export interface CommandLineDefinition<T extends SettingsTable = SettingsTable> 
   readonly commands?: Readonly<Record<string, CommandInfo>>;
   readonly settings?: T;
   /**
-   * Options for some of the settings: `-t, --timeout <ms>`, or `-a, --all` for a boolean. A `<duration>` must have a
-   * unit.
+   * The command-line flags of the settings that have any: `-t, --timeout <ms>`, or `-a, --all` for a boolean. A
+   * `<duration>` must have a unit.
    */
   readonly options?: { readonly [K in keyof T['rows']]?: string };
-  /** Properties whose default differs from that in the settings table. */
+  /** Overrides the defaults of the settings table, by property name. */
   readonly defaults?: Readonly<Record<string, string>>;
-  /** Lines for the end of the help text. */
+  /** Example command lines, printed at the end of the help text. */
   readonly examples?: readonly string[];
   /**
    * Whether `--help` lists the basic properties, and `--help-all` lists all properties. Set this option for programs
    * that are mostly configured by properties.
    */
   readonly listsProperties?: boolean;
-  /** Settings of the servers that the program starts. Their properties are accepted and listed, too. */
+  /**
+   * The settings tables of the servers that the program starts. Their properties are also accepted, and listed in the
+   * help.
+   */
   readonly otherSettings?: readonly SettingsTable[];
   /** Options that take no value and are not settings. The keys are their flags, and the values are their help texts. */
   readonly booleanFlags?: Readonly<Record<string, string>>;
@@ -152,7 +155,7 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
   const command: Command = new Command(name)
     .description(description)
     .configureHelp({
-      // The help is formatted here, because the library would re-wrap the lines of the list of commands.
+      // Format the help here, because commander would re-wrap the lines of the command list.
       formatHelp(self, helper) {
         const chosen = chosenCommand(definition, self.args);
         if (chosen !== undefined) {
@@ -310,8 +313,8 @@ function unusedOptions(row: CommandInfo, { command, options }: CreatedCommand): 
 }
 
 /**
- * Rejects options that the chosen command would ignore. Otherwise a user could think that `compact --dry-run` changes
- * nothing.
+ * Rejects options that the chosen command would ignore. Otherwise a user could think that `compact --dry-run` is a dry
+ * run.
  */
 function rejectUnusedOptions(definition: CommandLineDefinition, created: CreatedCommand): void {
   const { command } = created;
@@ -323,10 +326,7 @@ function rejectUnusedOptions(definition: CommandLineDefinition, created: Created
   }
 }
 
-/**
- * Rejects extra arguments with an error that names the first of them. The library's own error would only give their
- * number.
- */
+/** Rejects surplus arguments, and names the first of them. Commander's own error would only give their number. */
 function rejectExcessArguments(command: Command): void {
   const { args, registeredArguments } = command;
   const excess = args[registeredArguments.length];

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The commands of a program, described as data. The help text and the check of the arguments follow from the rows. */
+/** The commands of a program, described as data. The help text and the argument checks are derived from this data. */
 import { ConfigurationError, nearestName } from '@aeron/base/internal';
 import { wrapWords } from '../config/settings-text.ts';
 
 const DOC_COLUMN = 32;
 
 export interface CommandInfo {
-  /** The task that the command belongs to. It is a heading in the help text. */
+  /** The heading under which the help text lists the command. */
   readonly group: string;
   /**
    * The command's arguments. `<name>` is required, `[name]` is optional, and `[name...]` represents any number of
@@ -15,17 +15,17 @@ export interface CommandInfo {
   readonly usage?: string;
   readonly doc: string;
   /**
-   * The keys of the settings that the command reads. The options of all other settings are rejected. See
-   * docs/internals/testing.md#repository-checks.
+   * The keys of the settings that the command reads. The command rejects the command-line options of all other
+   * settings. See docs/internals/testing.md#repository-checks.
    */
   readonly options?: readonly string[];
   /** The options that the command's `--help` shows, if it has many. `--help-all` shows the rest. */
   readonly basicOptions?: readonly string[];
-  /** Whether the command prints only a log. If so, it rejects `--json`. */
+  /** Whether the command prints only log messages and no results. If so, it rejects `--json`. */
   readonly onlyLogs?: boolean;
 }
 
-/** Lists the commands by task, in the order of the rows. */
+/** Formats the list of commands for the help text, by group, in the order of their declaration. */
 export function commandsText(commands: Readonly<Record<string, CommandInfo>>): string {
   const rows = Object.entries(commands);
   const linesOf = ([name, { usage = '', doc }]: (typeof rows)[number]): string[] => {

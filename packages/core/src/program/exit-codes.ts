@@ -2,7 +2,7 @@
 /** The exit codes of all commands. docs/reference/PROGRAMS.md explains them to users. */
 
 export const EXIT_SUCCESS = 0;
-/** The operation failed or was rejected, or a check had a negative result. */
+/** The operation failed or was rejected, or a check found a problem. */
 export const EXIT_FAILURE = 1;
 /** The command line or a setting is invalid. */
 export const EXIT_USAGE = 2;

@@ -11,7 +11,7 @@ import { fieldsOf, type MessageText, plainText, printable, printableLines } from
  */
 export type Print = (text: MessageText, info?: object) => void;
 
-/** Converts a value to JSON. A bigint becomes a number if that is exact, and a string beyond 2^53. */
+/** Converts a value to JSON. A bigint becomes a number if it is a safe integer, and otherwise a string. */
 export function jsonText(info: unknown): string {
   const text = JSON.stringify(info, (_key, value) =>
     typeof value === 'bigint' ? (Number.isSafeInteger(Number(value)) ? Number(value) : String(value)) : value,

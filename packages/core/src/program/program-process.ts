@@ -26,9 +26,9 @@ const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 export type ProgramText = AsyncIterable<string> | Iterable<string>;
 
 /**
- * Handles SIGINT and SIGTERM. The first signal aborts `stopping`, so that the process shuts down gracefully. A further
- * signal exits the process immediately, unless that signal comes within a second of the first. Windows has no graceful
- * SIGTERM, so a parent process with an IPC channel can send the message 'close' instead.
+ * Handles SIGINT and SIGTERM. The first signal aborts the controller `stopping`, so that the process shuts down
+ * gracefully. A further signal exits the process immediately, unless that signal comes within a second of the first.
+ * Windows has no graceful SIGTERM, so a parent process with an IPC channel can send the message 'close' instead.
  *
  * @param onSignal gets the exit code for a command interrupted by this signal.
  */
@@ -42,8 +42,7 @@ export function stopOnSignals(stopping: AbortController, onSignal: (status: numb
   stopping.signal.addEventListener('abort', () =>
     realTime.setTimeout(() => realTime.setImmediate(enableForcedExit), SIGNAL_DEBOUNCE_MS).unref(),
   );
-  // The listeners are never removed, because the library log-update exits the process itself if a signal has no other
-  // listener.
+  // Never remove these listeners. The `log-update` package exits the process on a signal that has no other listener.
   for (const signal of SIGNALS) {
     process.on(signal, () => {
       if (forcesExitOnRepeat) {
@@ -83,8 +82,8 @@ function stop(stopping: AbortController, cause: MessageText): void {
 }
 
 /**
- * Exits the process if its output is stuck on a blocked pipe, because the pending output would keep the process alive.
- * Call this function after shutdown.
+ * Call this after shutdown. It exits the process if output is stuck in a blocked pipe, which would otherwise keep the
+ * process alive.
  */
 export function exitDespiteBlockedOutput(): void {
   const isBlocked = (): boolean => process.stdout.writableLength + process.stderr.writableLength > 0;
@@ -114,16 +113,16 @@ export function onOutputError(error: NodeJS.ErrnoException): never {
   process.exit(EXIT_FAILURE);
 }
 
-/** The second line of a usage error. The first line says what is wrong, and this line says where to find help. */
+/** The second line of a usage error, which tells the user where to find help. */
 
 export const USAGE_ADVICE = 'Run with --help for usage.';
 
 /**
- * Formats a usage error as two lines. These lines replace the full help text, in which the user would overlook the
- * error.
+ * Formats a usage error as two lines. The full help text is not printed, because the user would overlook the error in
+ * it.
  *
- * @param problem message of the command-line library: `error: unknown option '--wtach'`, with a suggestion on the next
- * line.
+ * @param problem commander's error message, such as `error: unknown option '--wtach'`, with a suggestion on the next
+ *   line.
  */
 export function usageErrorText(program: string, problem: string): string {
   const text = problem

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The properties of a program: from the command line, and from properties files. A file is named by its path, by a
- * `file://` or `http://` URL, or by its name alone if it is a preset that comes with the package.
+ * The properties of a program: from the command line, and from properties files. A file is given as a path, as a
+ * `file://` or `http://` URL, or as the name of a preset that comes with the package.
  *
  * @source aeron-client/aeron_properties_util
  */
@@ -100,7 +100,7 @@ async function readHttp(url: string, redirectsLeft: number): Promise<string> {
   }
   const text = await response.text();
   if (text.length > CONTENT_LENGTH_MAX) {
-    throw new Error(`more than ${CONTENT_LENGTH_MAX} characters`);
+    throw new Error(`the response has more than ${CONTENT_LENGTH_MAX} characters`);
   }
   return text;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Prints the progress of a long command. A short command prints nothing. */
+/** Prints the progress of a long-running command every 2 s. A command that finishes sooner prints nothing. */
 import { printable } from '@aeron/base/internal';
 import type { Clock } from '../platform/platform.ts';
 
@@ -54,7 +54,7 @@ export class Progress {
   };
 }
 
-/** Shows a progress line on the terminal, and keeps that line out of the output that scripts read. */
+/** Prints a progress line to standard error, but only if that is a terminal, so that scripts never see it. */
 export function printOnTerminal(line: string): void {
   if (process.stderr.isTTY) {
     process.stderr.write(`${printable(line)}\n`);

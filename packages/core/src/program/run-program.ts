@@ -37,7 +37,9 @@ import { loadProperties, type ProgramSettings } from './program-settings.ts';
 const EVENT_LOG_SETTINGS = Symbol.for('@aeron/agent/settings');
 type WithEventLog = typeof globalThis & { readonly [EVENT_LOG_SETTINGS]?: (settings: ProgramSettings) => void };
 const AGENT_MODULE = '@aeron/agent/register';
-/** Matches the variables that select events, such as `AERON_EVENT_LOG` and `AERON_EVENT_CLUSTER_LOG`. */
+/**
+ * Matches the environment variables that enable event logging, such as `AERON_EVENT_LOG` and `AERON_EVENT_CLUSTER_LOG`.
+ */
 const EVENT_SELECTION = /^AERON_EVENT_(\w+_)?LOG$/;
 
 const JSON_FLAG = { '--json': 'prints the results as JSON, one object per line' };
@@ -56,14 +58,14 @@ export interface ProgramContext<T extends SettingsTable = SettingsTable> extends
 
 export interface Program<T extends SettingsTable = SettingsTable> extends CommandLineDefinition<T> {
   /**
-   * The directory of the preset properties files. If this directory is given, each argument names a properties file or
-   * a preset. If the program has its own `arguments`, this applies only to arguments that end with `.properties`, and
-   * `run` does not get those arguments.
+   * The directory of the preset properties files. If it is set, each command-line argument is loaded as a properties
+   * file or a preset. If the program also declares `arguments`, only those that end with `.properties` are loaded, and
+   * they are not passed to `run`.
    */
   readonly presets?: URL;
   /**
-   * True for a server. A server keeps running even if its output is not read. A signal is the normal way to stop a
-   * server, so exiting on a signal counts as success.
+   * True for a server. A server keeps running even if writing to its standard output fails. A signal is the normal way
+   * to stop a server, so exiting on a signal counts as success.
    */
   readonly isServer?: boolean;
   /**
@@ -76,9 +78,9 @@ export interface Program<T extends SettingsTable = SettingsTable> extends Comman
   /** Returns advice for the user on how to fix an error, or undefined if the error message says everything. */
   readonly advise?: (error: Error) => readonly string[] | undefined;
   /**
-   * Does the work.
+   * Runs the program.
    *
-   * @returns text to print, or an exit code. Without a code the command succeeded, unless a signal interrupted it.
+   * @returns text to print, or an exit code. Undefined means success, unless a signal interrupted the program.
    */
   run(context: ProgramContext<T>): ProgramText | Promise<number | undefined>;
 }
@@ -95,7 +97,7 @@ export async function runProgram<T extends SettingsTable>(
   const report = (thrown: unknown): number =>
     reportFatalError(program, toError(thrown), context, { hasStarted, wantsStack: args.includes('--stack-trace') });
   process.stdout.on('error', isServer ? () => undefined : onOutputError);
-  process.stderr.on('error', () => undefined); // there is nowhere left to report it
+  process.stderr.on('error', () => undefined); // an error on stderr can't be reported anywhere
   if (!isServer) {
     // Install this handler only for tools, because the handler prints the stack trace only with --stack-trace. A server
     // must always log the stack trace of a crash, which may be impossible to reproduce.
@@ -270,7 +272,7 @@ function misspeltNameWarnings(
 ): string[] {
   const rows = [settings, ...otherSettings].flatMap((table) => Object.values(table?.rows ?? {}));
   const knownNames = rows.flatMap(({ property }) => property ?? []);
-  // A property also sets its environment variable, so property names are case-insensitive, as in the C driver.
+  // Compare environment variable names, which makes property names case-insensitive, as in the C driver.
   const variables = new Set(rows.map(environmentName));
   const unknown = names.filter((given) => !variables.has(environmentNameOf(given)));
   return findMisspeltNames(unknown, knownNames).map(

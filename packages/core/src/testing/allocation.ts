@@ -10,7 +10,9 @@ const DEFAULT_CALLS = 1_000_000;
 /** The measurement stops early after this many consecutive batches without allocation. */
 const ALLOCATION_FREE_BATCHES = 10;
 const NEGLIGIBLE_BYTES = 0.5;
-/** With this option V8 compiles and collects on the calling thread. Runs then differ by less than a byte per call. */
+/**
+ * This Node flag makes V8 compile and collect garbage on the main thread. Results then vary by under 1 byte per call.
+ */
 const PREDICTABLE = '--predictable';
 
 /**

@@ -51,7 +51,7 @@ export class FakeThread implements ThreadHandle {
 export class FakeThreads implements Threads {
   readonly mayBlock = true;
   readonly spawned: FakeThread[] = [];
-  /** Thrown by the next calls of `spawn`. */
+  /** While this is set, `spawn` throws it. */
   spawnError: Error | undefined;
 
   spawn(name: string, _module: string, data: unknown): FakeThread {

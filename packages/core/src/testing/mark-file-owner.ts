@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A process for mark-file.test.ts that claims a mark file and waits to be killed. Its argument has the options as JSON.
+ * A process for mark-file.test.ts that claims a mark file and waits to be killed. The first argument is the options, as
+ * JSON.
  */
 import { claimMarkFile } from '../mark-file/claim-mark-file.ts';
 import { nodePlatform } from '../platform/node/node-platform.ts';

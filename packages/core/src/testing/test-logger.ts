@@ -8,7 +8,7 @@ export function testLogger(onLine: (line: string, record: LogMessage) => unknown
   return new ComponentLogger('test', withoutErrors(target));
 }
 
-/** Like `testLogger`, without the level `info`. */
+/** Like `testLogger`, but drops messages of level `info`. */
 export function warningLogger(onLine: (line: string) => unknown): ComponentLogger {
   return testLogger((line, { level }) => level !== 'info' && onLine(line));
 }

@@ -9,8 +9,8 @@ const POLLING_SEED_INTERVAL = 4;
  * Returns a platform on which each duty cycle runs only the jobs that were woken, as under the idle strategy `wake`.
  * The fallback check for work is disabled, so a missing wake-up makes the test fail.
  *
- * @param seed the seed of a random run. With every fourth seed the agents poll instead, as under the other idle
- * strategies.
+ * @param seed the seed of a randomized test. If it is a multiple of 4, the agents poll instead, as under the other idle
+ *   strategies.
  */
 export function wokenPlatform(platform: SimulatedPlatform, seed = 1): Platform {
   if (seed % POLLING_SEED_INTERVAL === 0) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Worker threads that run agents, seen from the thread that started them. A thread that exits without being closed has
- * crashed: then `failed` resolves, and the owner closes the other threads and itself.
+ * Manages the worker threads that run agents, from their parent thread. A thread that exits without being closed has
+ * crashed. Then `failed` resolves, and the owner of this object must close the other threads and itself.
  */
 
 import { isAeronError, toError } from '@aeron/base/internal';
@@ -32,8 +32,7 @@ export class AgentThreads {
         if (thread.isClosing) {
           return; // `close` rejects with this failure
         }
-        // TERMINATED is not reported again. That code means that the agent terminated itself, and has already passed
-        // its error to the handler.
+        // Don't report TERMINATED: the agent terminated itself, and has already passed its error to the error handler.
         if (!isAeronError(failure, 'TERMINATED')) {
           onError(failure);
         }
@@ -74,8 +73,7 @@ export class AgentThreads {
     let problem: unknown;
     for (const thread of this.#threads) {
       await thread.close().catch((error: unknown) => {
-        // TERMINATED is ignored. That code means that the agent has already closed itself, and has passed its error to
-        // the handler.
+        // Ignore TERMINATED: the agent has already closed itself, and has passed its error to the error handler.
         if (!isAeronError(error, 'TERMINATED')) {
           problem ??= error;
         }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A server whose duty cycles the application runs. */
+/** A server without a thread of its own. The application runs its duty cycles by calling the invoker. */
 
 import { isAeronError } from '@aeron/base/internal';
 import type { Agent } from '../agent/agent.ts';

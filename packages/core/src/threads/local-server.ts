@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A server that runs in the calling thread, with further threads for some of its agents if it has any. */
+/** A server whose main agent runs in the calling thread. Its other agents, if any, run in worker threads. */
 import { isAeronError, toError } from '@aeron/base/internal';
 import { type RunningAgent, runAgent, type ThreadPlatform, type ThreadSharing } from './run-agent.ts';
 import type { RunningServer, Server } from './server.ts';
@@ -113,8 +113,7 @@ export class LocalServer implements RunningServer {
   }
 
   /**
-   * Releases the server's files. A second call does nothing. Such a call happens if the thread exits right after its
-   * server has closed.
+   * Releases the server's files, only once. It is called twice if the thread exits right after its server has closed.
    */
   #release(): void {
     if (!this.#isReleased) {

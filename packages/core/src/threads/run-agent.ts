@@ -22,8 +22,8 @@ export interface RunAgentOptions {
   readonly agent: Agent;
   readonly idleStrategy: IdleStrategy;
   /**
-   * Whether the agent's large work counts are numbers of bytes. If so, the idle strategy `wake` can detect a heavy
-   * load, and polls while that load lasts. Default false.
+   * Whether the agent includes the bytes that it transfers in its work count. If so, the idle strategy `wake` can
+   * detect a heavy load, and polls while that load lasts. Default false.
    */
   readonly countsBytes?: boolean | undefined;
   readonly errorHandler: ErrorHandler;
@@ -43,8 +43,8 @@ export interface RunningAgent {
 }
 
 /**
- * The platform for all agents of one thread. This platform tells the runner when the agents need the event loop, and
- * wakes the runner when a datagram arrives.
+ * The platform for all agents of one thread. It tells the runner when the agents need the event loop, and wakes the
+ * runner when a datagram arrives.
  */
 export interface ThreadPlatform extends Platform {
   readonly eventLoop: EventLoopUsage;
@@ -133,7 +133,7 @@ function start(
 
 // Tracks what the agents of a thread wait for on the thread's event loop: datagrams (with the dgram transport), name
 // lookups and background syncs of files. While the agents wait for none of these, the thread may block instead of
-// returning to the event loop. Blocking costs half as much, and allows shorter idle times than timers do.
+// returning to the event loop. Blocking uses half as much CPU time, and allows shorter idle times than timers do.
 
 type AgentPlatform = Pick<Platform, 'datagrams' | 'dns' | 'files'>;
 
@@ -192,8 +192,8 @@ export class EventLoopUsage {
   }
 
   /**
-   * Blocks until a datagram arrives or the timeout expires. Undefined if no socket is open, or if the transport has no
-   * such call.
+   * A function that blocks until a datagram arrives or a timeout. Undefined if no socket is open, or if the transport
+   * can't block.
    */
   get wait(): Datagrams['wait'] {
     return this.#hasSockets() ? this.#platform.datagrams.wait : undefined;

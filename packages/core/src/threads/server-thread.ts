@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The worker side of a thread that `startServerThread` or `AgentThreads` started. `thread-messages.ts` describes the
- * protocol.
+ * The worker side of a thread that `startServerThread` or `AgentThreads` started. Its owner is the thread that started
+ * it. `thread-messages.ts` describes the protocol.
  */
 
 import { AeronError, isAeronError, type Logger } from '@aeron/base/internal';
@@ -18,15 +18,15 @@ import { RelayedThreads } from './thread-relay.ts';
 export interface ServerThread<Data, Message> {
   /** A copy of the data given to `startServerThread`. */
   readonly data: Data;
-  /** Passes an error to the owner's error handler. */
+  /** Passes an error to the error handler in the owner (parent) thread. */
   readonly onError: ErrorHandler;
-  /** Passes log messages to the owner's logger. */
+  /** Passes log messages to the logger in the owner (parent) thread. */
   readonly log: ThreadLog;
-  /** Sends a message to the owner. */
+  /** Sends a message to the owner (parent) thread. */
   post(message: Message): void;
   /** Calls the owner's `onCall` handler, and resolves when the handler has finished. Make only one call at a time. */
   callOwner(): Promise<void>;
-  /** Wraps this thread's platform for the server. The returned platform asks the owner to start any further threads. */
+  /** Wraps this thread's platform, so that the owner (parent) thread spawns any further threads for the server. */
   platform(base: Platform): Platform;
 }
 
@@ -37,7 +37,7 @@ export interface StartedServer {
    * server's owner, and must not reject.
    */
   readonly prepareClose?: () => Promise<void>;
-  /** Plain data about the running server for its owner. */
+  /** Plain data about the running server, which is sent to the owner (parent) thread. */
   readonly info?: unknown;
 }
 
@@ -115,11 +115,11 @@ export async function serveServerThread<Data, Message>(
 }
 
 /**
- * Runs some agents of a server until the owner of the thread closes them. If they stop before that, the thread has
- * failed. Call this function once from the thread's module.
+ * Runs some agents of a server until the owner of the thread closes them. If the agents stop before that, the thread
+ * fails. Call this function once from the thread's module.
  *
  * @param start starts the agents with `runAgent`. It gets the `data` of the thread's spec, and callbacks that pass
- * errors and log messages to the owner. If `start` fails, the owner gets the error and the thread exits.
+ *   errors and log messages to the owner. If `start` fails, the owner gets the error and the thread exits.
  */
 export function serveAgentThread<Data>(
   context: ThreadContext,

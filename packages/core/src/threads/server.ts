@@ -12,14 +12,14 @@ import type { Agent, ErrorHandler } from '../agent/agent.ts';
 import type { IdleStrategy } from '../agent/idle-strategy.ts';
 import type { AgentThreads } from './agent-threads.ts';
 
-/** An assembled server, open to its clients, whose agent does not run yet. */
+/** A server that is assembled and open to clients, but whose agent has not been started yet. */
 export interface Server {
   /** The agent that runs in this thread: the conductor, or a CompositeAgent of all agents. */
   readonly agent: Agent;
   readonly idleStrategy: IdleStrategy;
   /**
-   * Whether the agent counts the bytes that it moves as its work count. If so, the idle strategy `wake` can detect a
-   * heavy load, and polls while that load lasts. Default false.
+   * Whether the agent includes the bytes that it transfers in its work count. If so, the idle strategy `wake` can
+   * detect a heavy load, and polls while that load lasts. Default false.
    */
   readonly countsBytes?: boolean | undefined;
   /** The threads that run the other agents. They have already started, and are closed before `agent`. */
@@ -32,8 +32,8 @@ export interface Server {
 
 export interface RunningServer {
   /**
-   * Resolves when the server has closed and released its files. Rejects if the server has failed. Rejections need no
-   * handler.
+   * Resolves when the server has closed and released its files. Rejects if the server has failed. You need not handle
+   * the rejection.
    */
   readonly closed: Promise<void>;
   /** Closes the server. @returns `closed`. Idempotent. */

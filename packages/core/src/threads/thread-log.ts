@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Sends the log messages of a worker thread to its owner, in whose thread the logger runs. */
+/** Sends the log messages of a worker thread to the parent thread, where the logger runs. */
 import {
   AeronError,
   dispatchLogMessage,
@@ -10,10 +10,7 @@ import {
 } from '@aeron/base/internal';
 import type { FromThread } from './thread-messages.ts';
 
-/**
- * The maximum number of log messages that the parent thread has not consumed yet. The limit bounds the memory of the
- * queue.
- */
+/** The maximum number of log messages waiting for the parent thread. It bounds the memory of the queue. */
 const MAX_WAITING_COUNT = 1000;
 const OVERDUE_MS = 1000;
 

@@ -20,7 +20,7 @@ export type FromThread =
   | { readonly kind: 'failed'; readonly error: ErrorData }
   /** An error for the error handler; the agents continue. */
   | { readonly kind: 'error'; readonly error: ErrorData }
-  /** A log message for the owner's logger. The owner increments `takenCount`, which is shared memory. */
+  /** A log message for the owner's logger. The owner acknowledges it by incrementing the shared `takenCount`. */
   | { readonly kind: 'log'; readonly record: LogMessage; readonly takenCount: BigInt64Array }
   /** Any other message from a thread to its owner. */
   | { readonly kind: 'message'; readonly message: unknown }
@@ -53,8 +53,8 @@ export type ThreadRole = 'agent' | 'server';
 export const CLOSE_TIMEOUT_MS: Readonly<Record<ThreadRole, number>> = { agent: 5000, server: 10_000 };
 
 /**
- * A request with which the server's thread asks its owner to start, message or terminate another thread. `id`
- * identifies that other thread.
+ * A request with which the server's thread asks its owner to start another thread, post a message to it, or terminate
+ * it. `id` identifies that other thread.
  */
 export type ThreadRequest =
   | {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs an agent in a thread that has nothing else to do. The thread parks as the idle strategy decides, and returns to
- * the event loop every few milliseconds, because messages, signals and the clean-up of unmapped memory arrive there.
- * While the agent waits for something on the event loop (see EventLoopUsage), the runner returns to the event loop
- * whenever the agent idles, and often while the agent works.
+ * Runs an agent in a dedicated thread. The thread parks (blocks) as the idle strategy decides. It yields to the event
+ * loop every few milliseconds, because messages, signals and the cleanup of unmapped memory are handled there. While
+ * the agent has pending I/O on the event loop (see EventLoopUsage), the runner yields whenever the agent is idle, and
+ * frequently while it works.
  */
 
 import { toError } from '@aeron/base/internal';
@@ -37,7 +37,7 @@ type AgentPlatform = Pick<Platform, 'clock' | 'scheduler' | 'threads'> & Partial
 
 export interface ThreadOwnerOptions extends AgentInvokerOptions {
   readonly idleStrategy: IdleStrategy;
-  /** Whether the agent waits for something on the event loop; default never. */
+  /** Returns whether the agent has pending I/O on the event loop. By default, it never has. */
   readonly needsEventLoop?: () => boolean;
   /**
    * Returns a function that parks until a datagram arrives, or undefined while no such function is available. By
@@ -103,7 +103,7 @@ export class ThreadOwnerRunner {
     this.#next(IDLE_YIELD);
   }
 
-  /** Closes the agent after the slice in progress. Idempotent. @returns `closed`. */
+  /** Closes the agent after the current time slice. Idempotent. @returns `closed`. */
   close(): Promise<void> {
     this.#isStopping = true;
     this.wake();
@@ -188,7 +188,7 @@ export class ThreadOwnerRunner {
       if (idleNs !== IDLE_CONTINUE) {
         this.#park(idleNs, wait);
       }
-      // While a sync is pending, the slice is short, because the sync's result arrives on the event loop.
+      // While a file sync is pending, yield sooner, because the sync's result arrives on the event loop.
       const busyNs = nowNs + Math.max(idleNs, 0) - busySinceNs;
       if (busyNs >= SLICE_NS || (busyNs >= EVENT_LOOP_SLICE_NS && files?.pendingSyncCount)) {
         return IDLE_YIELD;

@@ -14,7 +14,7 @@ import { errorFromData, errorToData } from '../base/error-data.ts';
 import type { Platform, ThreadHandle, Threads } from '../platform/platform.ts';
 import { CLOSE, CLOSE_TIMEOUT_MS, type ThreadEvent, type ThreadRequest } from './thread-messages.ts';
 
-/** Replaces the platform's threads in the server's thread. */
+/** The `Threads` implementation in a server's worker thread. It asks the owner (parent) thread to spawn threads. */
 export class RelayedThreads implements Threads {
   readonly mayBlock: boolean;
   readonly #localThreads: Threads;
@@ -102,11 +102,11 @@ class RelayedThread implements ThreadHandle {
   }
 }
 
-/** Starts threads for a server, in the owner's thread. */
+/** Runs in the owner (parent) thread, and starts the threads that a server requests. */
 export class ThreadRelay {
   readonly #platform: Pick<Platform, 'threads' | 'scheduler'>;
   readonly #post: (event: ThreadEvent) => void;
-  /** Running threads in the order of their start. */
+  /** The running threads, in the order in which they started. */
   readonly #runningThreads = new Map<number, ThreadHandle>();
   #keepAlive = true;
   #isClosing = false;
@@ -138,7 +138,7 @@ export class ThreadRelay {
     }
   }
 
-  /** Closes the threads that still run after the server's thread has exited, one after the other. */
+  /** After the server's thread has exited, closes its remaining threads one at a time. */
   async close(): Promise<void> {
     this.#isClosing = true;
     for (const thread of this.#runningThreads.values()) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A worker thread that runs a server or some of its agents, seen from the thread that started it. `thread-messages.ts`
- * describes the protocol. The owner also does what a crashed server can't: it closes the other threads of the server,
- * and `onFailure` cleans up the server's files.
+ * The owner (parent) side of a worker thread that runs a server or some of its agents. `thread-messages.ts` describes
+ * the protocol. The owner also does what a crashed server can't: it closes the other threads of the server, and
+ * `onFailure` cleans up the server's files.
  */
 
 import { AeronError, withFields } from '@aeron/base/internal';
@@ -21,7 +21,7 @@ export interface ThreadSpec {
   readonly module: string;
   /** Everything that the thread needs: plain data and SharedArrayBuffers. */
   readonly data: unknown;
-  /** The limit of the thread's heap. A thread that exceeds it fails, and the process continues. */
+  /** The thread's heap limit. If the thread exceeds it, only that thread fails, not the process. */
   readonly heapMiB?: number;
 }
 
@@ -47,7 +47,7 @@ type AgentPlatform = Pick<Platform, 'threads' | 'scheduler'>;
 /**
  * Starts a server in a worker thread, whose module calls `serveServerThread`. Resolves when the server runs.
  *
- * @throws Error that the server failed to start with.
+ * @throws the server's startup error.
  */
 export function startServerThread(
   platform: AgentPlatform,
@@ -106,8 +106,8 @@ export class ThreadedServer {
   }
 
   /**
-   * Waits for `prepareClose` of the server, unless its thread exits or hangs. Make only one call at a time. Never
-   * rejects.
+   * Calls the server's `prepareClose`, and waits until it finishes, times out, or the thread exits. Make only one call
+   * at a time. Never rejects.
    */
   async prepareClose(): Promise<void> {
     if (this.isClosing || this.#hasExited) {

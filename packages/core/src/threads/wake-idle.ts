@@ -24,8 +24,8 @@ import type { WatchSet } from '../wake/watch-set.ts';
 const MAX_PARK_NS = 100_000_000;
 const FIRST_PARK_NS = 125_000;
 /**
- * Under a heavy load, the thread follows `backoff` until its parks exceed this duration. The parks up to that point
- * take less than a millisecond together.
+ * Under a heavy load, the thread idles with `backoff` until a park would exceed this duration. All shorter parks add up
+ * to less than a millisecond.
  */
 const MAX_HEAVY_PARK_NS = 200_000;
 
@@ -37,7 +37,7 @@ export interface WakeIdleOptions {
   /** Whether the thread has sockets whose incoming datagrams would not wake it from a park. */
   readonly hasUnwatchedSockets: () => boolean;
   readonly maySpin: boolean;
-  /** Whether large work counts are numbers of bytes, from which a heavy load can be detected. */
+  /** Whether the agent's work count includes transferred bytes, from which a heavy load can be detected. */
   readonly countsBytes: boolean;
 }
 
@@ -65,8 +65,8 @@ export class WakeIdleStrategy implements IdleStrategy {
         this.#load.onBytes(workCount);
         watches.isArming = !this.#load.isHeavy;
       }
-      // After work, poll once more without yielding the core. The work may have caused more work that is ready now,
-      // such as a datagram to this host.
+      // After doing work, poll once more without yielding the CPU. The work may have caused more work that is ready
+      // now, such as a datagram to this host.
       if (schedule === undefined || (maySpin && !this.#spin.isSkipping)) {
         return IDLE_CONTINUE;
       }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Detects that a thread moves so many bytes that it should poll instead of being woken
+ * Detects that a thread transfers so many bytes that it should poll instead of being woken
  * (docs/internals/transport.md#polling-fallback). If cores are scarce, a woken thread preempts its producer. The
  * producer then sends only a few messages between two wake-ups.
  */
 import type { Clock } from '../platform/platform.ts';
 
-/** The load is heavy if SAMPLE_LENGTH bytes move within SAMPLE_NS, which is about 8 MB a second. */
+/** The load is heavy if `SAMPLE_LENGTH` bytes are transferred within `SAMPLE_NS`, which is about 8 MB/s. */
 const SAMPLE_LENGTH = 32 * 1024;
 const SAMPLE_NS = 4_000_000;
 

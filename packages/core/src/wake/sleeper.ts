@@ -16,10 +16,7 @@ interface Listener {
 const NO_STATE = new Int32Array(1);
 
 export class Sleeper {
-  /**
-   * `words[stateIndex]` is the sleeper's state. Both are public, so that a duty cycle can check the state without a
-   * call.
-   */
+  /** `words[stateIndex]` is the sleeper's state. Both fields are public, so that hot code can read it directly. */
   words: Int32Array = NO_STATE;
   stateIndex = 0;
   /** The watches, by the key of their wait queue. */
@@ -88,14 +85,14 @@ export class Sleeper {
   }
 
   /**
-   * The multiplier for the interval of the fallback check for work. The multiplier grows with the number of wait
+   * The multiplier for the interval of the periodic check that covers lost wake-ups. It grows with the number of wait
    * queues, so that these checks take a constant share of CPU time.
    */
   get fallbackFactor(): number {
     return Math.min(Math.max(this.#listeners.size / KEYS_PER_FALLBACK_INTERVAL, 1), MAX_FALLBACK_FACTOR);
   }
 
-  /** Fires all watches. The owner of this sleeper calls this method when releasing the wake pipe. */
+  /** Notifies all watches, as if their wait queues were signalled. Call this when releasing the wake pipe. */
   fireAll(): void {
     for (const key of this.#listeners.keys()) {
       this.#fire(key);

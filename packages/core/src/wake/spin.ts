@@ -7,16 +7,16 @@
 import type { Clock, WakePipes } from '../platform/platform.ts';
 
 /**
- * How long a spin polls. The time that other threads use during a yield does not count, because those threads are often
- * producing the awaited work (docs/internals/transport.md#wake-ups).
+ * The duration of a spin. Time that other threads use while this one yields does not count, because those threads are
+ * often producing the awaited work (docs/internals/transport.md#wake-ups).
  */
 const SPIN_NS = 50_000;
 /** The maximum duration of a spin, including its yields. */
 const MAX_SPIN_NS = 300_000;
 const MAX_SKIP_COUNT = 63;
 /**
- * If a yield takes longer than this, this thread was preempted by a thread that never sleeps. Spinning is then worse
- * than sleeping, because a sleeping thread gets the core back as soon as it is woken.
+ * A yield that takes longer than this means that a CPU-bound thread preempted this one. Spinning is then worse than
+ * sleeping, because a sleeping thread gets the CPU back as soon as it is woken.
  */
 const PREEMPTION_THRESHOLD_NS = 1_500_000;
 /**
@@ -37,7 +37,7 @@ export class Spin {
   #state: 'working' | 'spinning' | 'over' = 'over';
   #endNs = 0;
   #latestEndNs = 0;
-  /** The time at which the backoff from spinning ends. Each preemption during a spin postpones this time. */
+  /** The time at which the spin backoff ends. Each preemption during a spin postpones it. */
   #backoffEndNs = Number.NEGATIVE_INFINITY;
   #skipCount = 0;
   #skipsLeft = 0;

@@ -29,7 +29,7 @@ export interface ClaimedSlot {
   readonly stateIndex: number;
 }
 
-/** The two states of a sleeper with no pending signal. A signal sets a higher bit of the state: see `WakeFile`. */
+/** The two states of a sleeper with no pending signal. A signal sets a higher bit in the state word: see `WakeFile`. */
 export const AWAKE = 0;
 export const ASLEEP = 1;
 
@@ -55,8 +55,8 @@ export const SLEEPER_COUNT = 128;
 export const KEY_COUNT = 2048;
 
 /**
- * Word indexes within a wait queue. STATE holds the flags and the epoch. TOKEN holds the queue's id (its token) if all
- * its producers send signals, and otherwise 0. From SLEEPERS on, there is one bit for each sleeper.
+ * Indexes of the 32-bit words in a wait queue. `STATE` holds the flags and the epoch. `TOKEN` holds the queue's id if
+ * all its producers send signals, and otherwise 0. A bitmap with one bit per sleeper starts at `SLEEPERS`.
  */
 const STATE = 0;
 const TOKEN = 1;
@@ -64,8 +64,8 @@ const SLEEPERS = 2;
 
 const ARMED = 2;
 /**
- * The two flags in the STATE word: ARMED, and the lowest bit, which asks producers for a fence. `signal` does nothing
- * while both are clear.
+ * The mask of the two flags in the state word: `ARMED`, and the lowest bit, which asks producers for a memory fence.
+ * `signal` does nothing while both are clear.
  */
 export const WAIT_QUEUE_FLAGS = 3;
 const EPOCH_STEP = 4;
@@ -101,8 +101,8 @@ export class WaitQueue {
   }
 
   /**
-   * Wakes the sleepers that have armed this wait queue. Call this method after the work is in shared memory. The call
-   * costs one load while no thread sleeps.
+   * Wakes the sleepers that have armed this wait queue. Call it after writing the work to shared memory. While no
+   * thread sleeps, it costs only one memory read.
    */
   signal(): void {
     if (((this.#words[STATE] as number) & WAIT_QUEUE_FLAGS) !== 0) {
@@ -114,7 +114,7 @@ export class WaitQueue {
    * Registers the sleeper in `slot` for one wake-up. The caller must poll once more afterwards, because work may have
    * arrived before this call.
    *
-   * @returns the epoch, which is not negative; -1 if a producer does not signal.
+   * @returns the wait queue's epoch, or -1 if the queue has a producer that sends no signals.
    */
   arm(slot: number): number {
     const words = this.#words;

@@ -28,17 +28,14 @@ export const WAKE_DIRECTORY = 'wake';
 const WAIT_QUEUE_NAMES = ['events', 'conductor', 'sender', 'receiver', 'native'] as const;
 export type WaitQueueName = (typeof WAIT_QUEUE_NAMES)[number];
 
-/**
- * The version of the wake file's layout, which also covers the wait queues in logs. A client that finds another version
- * polls.
- */
+/** The layout version of the wake file and of the wait queues in log buffers. On a mismatch, a client polls instead. */
 const WAKE_FILE_VERSION = 2;
 const COUNTER_WAIT_QUEUE_COUNT = 512;
 const CLIENT_COUNT = 1024;
 const KEY_WORDS = KEY_COUNT >> 5;
 /**
  * A sleeper's bitmap of signalled keys is divided into 16 groups of this many words. Bit `1 + group` of the sleeper's
- * state indicates that a key of this group was signalled, so that the sleeper need not search all keys.
+ * state is set if a key in that group was signalled, so that the sleeper need not scan the whole bitmap.
  */
 const GROUP_WORDS = KEY_WORDS >> 4;
 const GROUP_BITS = 0xffff;
@@ -207,7 +204,7 @@ export function namedWaitQueue(file: WakeFile | undefined, name: WaitQueueName):
 
 /**
  * Returns the wait queue that signals the changes of a counter. The counter's writer marks the wait queue as always
- * signalled. If two counters share a wait queue, the readers of the older counter poll.
+ * signalled. If two counters map to the same wait queue, the readers of the older counter must poll.
  */
 export function counterWaitQueue(file: WakeFile | undefined, counters: CountersReader, counterId: number): WaitQueue {
   const index = WAIT_QUEUE_NAMES.length + (counterId & (COUNTER_WAIT_QUEUE_COUNT - 1));

@@ -33,7 +33,7 @@ export interface PeriodicCheck {
 }
 
 export class WatchSet {
-  /** A check that a thread with the idle strategy `wake` runs at least once per `intervalNs`. */
+  /** A periodic check for work. A thread with the idle strategy `wake` runs it at least once per `intervalNs`. */
   probe: PeriodicCheck | undefined = undefined;
   readonly sleeper: Sleeper;
   /**
@@ -41,11 +41,9 @@ export class WatchSet {
    * timer fire late by the slack given to `wakeAt`.
    */
   isWoken = false;
-  /** An offset added to `nanoTime` before timer deadlines are rounded, so that processes wake at the same times. */
+  /** An offset added to `nanoTime` before timer deadlines are rounded, so that different processes wake together. */
   timerPhaseNs = 0;
-  /**
-   * Whether jobs register on their wait queues for wake-ups. If false, a job switches to polling after its next signal.
-   */
+  /** Whether jobs arm their wait queues. If false, a job switches to polling after its next signal. */
   isArming = false;
   /** See `Datagrams.scan`. */
   scanSockets: (() => void) | undefined = undefined;

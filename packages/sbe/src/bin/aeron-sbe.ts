@@ -19,7 +19,7 @@ const settings = settingsTable({
   }),
   importExtension: choice(['.js', '.ts', NO_EXTENSION], {
     default: '.js',
-    doc: 'File extension in import paths, as required by the compiler.',
+    doc: 'File extension in the generated import paths. Use the one that your compiler settings require.',
   }),
   check: boolean({ default: false, doc: 'Write nothing, and fail if a file would change.' }),
 });
@@ -75,7 +75,7 @@ if (process.argv[2] === 'print') {
   void runProgram(generateProgram);
 }
 
-/** Files that an earlier run wrote, perhaps for messages that are no longer in the schema. */
+/** Lists the files that an earlier run generated, including those for messages that are no longer in the schema. */
 function findGeneratedFiles(directory: string): string[] {
   const names = readIfExists(() => readdirSync(directory)) ?? [];
   return names.filter((name) => name.endsWith('.ts') && readText(join(directory, name))?.includes(GENERATED_MARK));

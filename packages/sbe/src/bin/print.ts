@@ -10,7 +10,7 @@ import { readSchema } from '../schema/schema.ts';
 import { advise, readIncludedFile, readSchemaFile } from './schema-files.ts';
 
 const settings = settingsTable({
-  hex: boolean({ default: false, doc: 'The capture is text: two hexadecimal digits for each byte.' }),
+  hex: boolean({ default: false, doc: 'Read the input as hexadecimal text, with two digits per byte.' }),
   offset: size({ default: '0', doc: 'Bytes to skip at the start, such as the header of a packet.' }),
   prefix: size({ default: '0', doc: 'Bytes to skip before each message, such as a framing header.' }),
 });

@@ -14,7 +14,7 @@ export function readSchemaFile(path: string): SchemaFile {
   return { path: normalize(path), text: new TextDecoder(encoding).decode(bytes) };
 }
 
-/** Reads a file that the file `from` includes. */
+/** Reads an included schema file. A relative `href` is resolved against the including file, `from`. */
 export function readIncludedFile(href: string, from: string): SchemaFile {
   return readSchemaFile(isAbsolute(href) ? href : join(dirname(from), href));
 }

@@ -7,9 +7,9 @@ import type { Definition } from '../model/model.ts';
 import type { ReadSchema } from '../schema/schema.ts';
 import { parseEnumValue } from '../schema/values.ts';
 
-/** One message of a capture. */
+/** One message that was decoded from captured bytes. */
 export interface DecodedMessage {
-  /** The offset of the message's header in the capture. */
+  /** The offset of the message's header in the captured bytes. */
   readonly offset: number;
   readonly message: string;
   /** Schema version of the sender. */
@@ -20,7 +20,7 @@ export interface DecodedMessage {
 /**
  * Reads consecutive messages.
  *
- * @param start bytes to skip once.
+ * @param start bytes to skip at the start of `bytes`.
  * @param prefixLength bytes to skip in front of each message, such as a framing header.
  * @throws AeronError INVALID_MESSAGE with the offset of the first message that can't be read.
  */
@@ -49,7 +49,7 @@ export function* decodeMessages(
       const row = byTemplateId.get(templateId);
       if (schemaId !== schema.id || row === undefined) {
         throw new RangeError(
-          `the message is not in schema ${schema.id}: schemaId=${schemaId} templateId=${templateId}`,
+          `the message is not defined in schema ${schema.id}: schemaId=${schemaId} templateId=${templateId}`,
         );
       }
       const reader = new SbeJsonReader(buffer, offset + header.length, isLittleEndian, version);

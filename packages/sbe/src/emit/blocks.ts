@@ -41,7 +41,7 @@ export function plainInterface(name: string, fields: readonly string[]): string[
     : withDocComment(doc, [`export interface ${name}Fields {`, ...fields, '}']);
 }
 
-/** Emits the accessors of all fields, constants, groups and data of a block. Each accessor is one array of lines. */
+/** Emits the accessors for a block's fields, constants, groups and variable-length data. Each is one array of lines. */
 export function blockAccessors(block: Block, scope: Scope): string[][] {
   return [
     ...block.fields.flatMap((field) => fieldAccessors(field, scope.schema, `'${scope.name}'`)),
@@ -131,7 +131,7 @@ function checkedData({ name, encoding, maxLength }: Data, owner: string, value: 
 /**
  * Emits `toObject` and `set`, which copy all fields to and from a plain object.
  *
- * @param ownChecks further statements with which `toObject` checks the block.
+ * @param ownChecks additional validation statements for `toObject`.
  */
 export function objectMethods(block: Block, scope: Scope, ownChecks: readonly string[] = []): string[][] {
   const read = [

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Emits the code that prevents invalid messages: it checks values and versions, and clears unused bytes. */
+/** Emits the code that prevents invalid messages. That code checks values and versions, and zeroes unused bytes. */
 import type { Field } from '../model/model.ts';
 import { emitOffset, is64Bit } from '../model/numbers.ts';
 
@@ -58,9 +58,9 @@ export function checkedElement(field: Field, owner: string): string {
 }
 
 /**
- * Emits the statements with which `toObject` checks a field of the variable `values`. These are the same checks as in
- * the field's setter. Some fields need none: a composite checks its own members, and bytes, booleans and sets can't be
- * out of range.
+ * Emits the statements with which `toObject` validates one field of its result, the generated variable `values`. These
+ * are the same checks as in the field's setter. Some fields need none: a composite checks its own members, and bytes,
+ * booleans and sets can't be out of range.
  */
 export function receivedChecks(field: Field, owner: string): string[] {
   const { name, type, length, absent, flags } = field;
@@ -100,7 +100,7 @@ export function versionCheck({ name, sinceVersion }: Pick<Field, 'name' | 'since
   return sinceVersion === 0 ? [] : [`checkVersion(${owner}, '${name}', this.actingVersion, ${sinceVersion});`];
 }
 
-/** Emits the statement that throws if `value` is not empty, although the message's version does not have the member. */
+/** Emits the statement that throws if a non-empty `value` is given for a member that the message's version lacks. */
 export function absentCheck(
   { name, sinceVersion, flags }: Pick<Field, 'name' | 'sinceVersion' | 'flags'>,
   owner: string,
@@ -120,7 +120,9 @@ export function setterGuard(member: Pick<Field, 'name' | 'sinceVersion' | 'flags
     : [`if (this.actingVersion < ${member.sinceVersion}) {`, absentCheck(member, owner, 'value'), 'return;', '}'];
 }
 
-/** Emits the statements of a setter that reject the enumeration values and flags of later versions. */
+/**
+ * Emits the statements of a setter that reject enumeration values and flags that are newer than the message's version.
+ */
 export function newerValueChecks({ name, flags, newerValues = [] }: Field, owner: string, value = 'value'): string[] {
   return newerValues.flatMap((newer) => [
     `if (this.actingVersion < ${newer.sinceVersion} && ${flags === undefined ? `${value} === ${newer.value}` : `hasFlag(${value}, ${newer.value}n)`}) {`,

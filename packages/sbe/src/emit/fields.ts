@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Emits the properties of fixed fields. Offsets are literals, so that each accessor is a small, separate function. */
+/**
+ * Emits the accessors of fixed-length fields. Offsets are emitted as literals, so each accessor is a small function.
+ */
 import { type Constant, ENCODING_LENGTH, type Field, type FieldType, type Schema } from '../model/model.ts';
 import { is64Bit, readBigint, readNumber, writeInt64, writeNumber } from '../model/numbers.ts';
 import {
@@ -143,7 +145,7 @@ function readValue(field: Field, value: Value): string[] {
   return body(`get ${name}(): ${type}`, [...versionGuard, `const value = ${value.wire};`, result], docOf(field));
 }
 
-/** Emits a getter that returns the field's `absent` value if the sender's version does not have the field. */
+/** Emits a getter. If the sender's schema version lacks the field, the getter returns the default in `field.absent`. */
 function versioned(field: Field, type: string, expression: string): string[] {
   const { name, sinceVersion, absent } = field;
   const result =
@@ -217,15 +219,15 @@ function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: strin
 // Builds the expressions that read and write a single value. The expressions convert between the encoded value and the
 // type in the API. They also include the null value, which is the encoded value that represents "no value".
 
-/** Expressions for one value. */
+/** The source expressions that read, write and convert one value. */
 export interface Value {
   /** The TypeScript type that the generated accessors use. */
   readonly type: string;
   /** The expression that reads the encoded value. */
   readonly wire: string;
-  /** Converts an expression for the encoded value to the type in the API. */
+  /** Given an expression for the encoded value, returns an expression of the type that the accessors use. */
   readonly decode: (wire: string) => string;
-  /** Converts an expression with the type of the API to the encoded value. */
+  /** Given an expression of the type that the accessors use, returns an expression for the encoded value. */
   readonly encode: (value: string) => string;
   /** Builds the statement that writes the encoded value. */
   readonly write: (wire: string) => string;
@@ -240,13 +242,13 @@ type SingleType = Exclude<FieldType, { readonly kind: 'text' | 'bytes' | 'array'
 
 const identity = (value: string): string => value;
 
-/** Whether a field has a single value: it is neither text, nor an array, nor a composite. */
+/** Whether a field is a scalar: it is not text, bytes, an array or a composite. */
 function isSingle(type: FieldType): type is SingleType {
   return !['text', 'bytes', 'array', 'composite'].includes(type.kind);
 }
 
 /**
- * Builds the expressions for a single value of this type.
+ * Builds the expressions for a scalar of this type.
  *
  * @param at an expression for the value's offset in the buffer.
  */
@@ -303,7 +305,7 @@ function typeName(type: Exclude<SingleType, { readonly kind: 'bigint' }>): strin
 
 /**
  * Returns the source text of the null value, for reading and for writing. A 64-bit null value is always written as a
- * bigint, but is compared as a number if the field is read as a number.
+ * bigint. For comparison, it is a number if the getter returns a number.
  */
 function nullLiteralsOf(type: SingleType, nullValue: string): Value['nullLiteral'] {
   const is64 = type.kind !== 'char' && is64Bit(type.encoding);

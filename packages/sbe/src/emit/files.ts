@@ -13,11 +13,11 @@ export interface Target {
   readonly heading: (name: string) => string;
   /** The file extension, such as `.js`, with which generated code imports modules from its own directory. */
   readonly extension: string;
-  /** Module with the type AtomicBuffer. */
+  /** The module that exports the type `AtomicBuffer`. */
   readonly bufferModule: string;
   /** The module with the helpers that all generated messages share. */
   readonly flyweightModule: string;
-  /** Module with the type SbeSchema. */
+  /** The module that exports the type `SbeSchema`. */
   readonly schemaModule: string;
 }
 
@@ -74,7 +74,7 @@ const RUNTIME_EXPORTS = [
 ];
 
 const COMMENT_OR_STRING = /\/\*[\s\S]*?(?:\*\/|$)|'[^'\n]*'|"(?:\\.|[^"\\\n])*"?|`[^`]*`/g;
-/** Matches an identifier in generated code, except where it names a property in an access or a declaration. */
+/** Matches the identifiers in generated code, except for property names. */
 const REFERENCE = /(?<![\w.#]|^[gs]et )[A-Za-z_]\w*(?!\w|\??:)/gm;
 
 /** Emits the file of an enumeration, set, composite or message. */

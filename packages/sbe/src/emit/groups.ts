@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Emits the class of a repeating group. A group is one flyweight that moves from element to element. */
+/** Emits the class of a repeating group. The class is a flyweight that acts as a cursor over the group's elements. */
 import { type Block, ENCODING_LENGTH, type Encoding, type Group } from '../model/model.ts';
 import { upperSnake } from '../model/names.ts';
 import { emitOffset, readHeader, readNumber, writeNumber } from '../model/numbers.ts';
@@ -127,7 +127,7 @@ function addMembers(group: Group, scope: Scope, hasTail: boolean, owner: string)
       'add(): this',
       [
         ...(scope.schema.isForUsers ? versionCheck(group, `'${owner}'`) : []),
-        // The count is read again, because another cursor may have added elements.
+        // The generated code reads the count again, because another cursor may have added elements.
         `this.count = ${readNumber(header.count.encoding, scope.schema.isLittleEndian, countAt)};`,
         'while (this.hasNext) {',
         'this.#advance();',

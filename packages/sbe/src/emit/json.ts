@@ -59,7 +59,7 @@ function layoutMember(layout: object): string[] {
   return withDocComment('The fields as data.', [`static readonly LAYOUT: SbeLayout = ${literal(layout)};`]);
 }
 
-/** Emits data as source text. */
+/** Emits a value as a TypeScript literal. */
 export function literal(value: unknown): string {
   if (Array.isArray(value)) {
     return `[\n${value.map(literal).join(',\n')}]`;

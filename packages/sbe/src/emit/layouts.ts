@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Turns the model into the layouts by which the runtime reads messages as JSON. */
+/** Converts the parsed schema into layouts, which the runtime uses to decode messages to JSON. */
 import type { SbeFieldLayout, SbeLayout } from '@aeron/codecs/sbe';
 import type { Block, Composite, Field } from '../model/model.ts';
 import { is64Bit } from '../model/numbers.ts';

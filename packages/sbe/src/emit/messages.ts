@@ -142,7 +142,7 @@ function applyHeaderMethod(message: Message, scope: Scope): string[] {
   );
 }
 
-/** Emits `encode` and `decode`. */
+/** Emits the static methods `encode` and `decode`, which convert between plain objects and bytes. */
 function byteMethods({ name, schema }: Message): string[][] {
   const className = `${name}Flyweight`;
   return [

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Emits the null value of whole fields, for arrays and composites that are omitted. */
+/** Emits the code that writes and detects the null value of an entire field, such as an omitted array or composite. */
 import { ENCODING_LENGTH, type Encoding, type Field, type Schema } from '../model/model.ts';
 import { emitOffset, is64Bit, readBigint, readNumber, writeInt64, writeNumber } from '../model/numbers.ts';
 
-/** Treats a field as an array of numbers. The returned `at` is an expression for the offset of element `index`. */
+/**
+ * Describes a field as an array of numbers. The returned `at` is a source expression for the offset of element `index`.
+ */
 function elementsOf({ type, offset, length, range }: Field): {
   encoding: Encoding;
   count: number;

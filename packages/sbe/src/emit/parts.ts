@@ -12,13 +12,13 @@ import { blockLengthIn, variantsOf } from './versions.ts';
 /** Describes the message or group for which the emitter is currently generating code. */
 export interface Scope {
   readonly schema: Schema;
-  /** Name of the message or group without a suffix. */
+  /** The name of the message or group, without a suffix such as `Flyweight`. */
   readonly name: string;
   /** The name of the generated constant that holds the encoding of this block's empty groups and data. */
   readonly emptyTail: string;
-  /** The groups and data that follow this group in the enclosing blocks. `emptyTail` also encodes them as empty. */
+  /** The groups and data that follow this group in the enclosing blocks. The `emptyTail` constant includes them too. */
   readonly outerTail: readonly Part[];
-  /** The versions in which the layout of the whole message changed. */
+  /** The schema versions in which the layout of the message, or of any of its groups, changed. */
   readonly versions: readonly number[];
 }
 
@@ -28,7 +28,7 @@ export function isGroup(part: Part): part is Group {
   return 'blockLength' in part;
 }
 
-/** Groups and data in wire order. */
+/** Returns a block's groups and variable-length data fields, in wire order. */
 export function partsOf(block: Block): readonly Part[] {
   return [...block.groups, ...block.data];
 }
@@ -38,7 +38,7 @@ export function groupName(owner: string, group: Group): string {
   return group.className ?? `${owner}${capitalized(group.name)}`;
 }
 
-/** Bytes of the length in front of variable-length data. */
+/** Returns the size in bytes of the length prefix of variable-length data. */
 export function prefixLength(data: Data): number {
   return ENCODING_LENGTH[data.lengthEncoding];
 }
@@ -85,8 +85,8 @@ export function returnStart(scope: Scope, block: Block, index: number, addend = 
 
 function returnEnd(scope: Scope, part: Part, addend: string): string[] {
   if (!isGroup(part)) {
-    // The offset is stored in a variable. The offset depends on all earlier data fields, so computing it twice would
-    // double the time with each further field.
+    // Read the offset only once. Its getter depends on the previous data field's offset, so reading it twice would take
+    // time exponential in the number of fields.
     return [
       `const start = this.${part.name}Offset;`,
       `return start + ${dataLength(part, scope.schema, 'start')}${addend};`,
@@ -139,7 +139,7 @@ export function emptyTailConstants(block: Block, scope: Scope, of: string): stri
   ]);
 }
 
-/** Emits the expression that chooses among the {@link emptyTailConstants}. */
+/** Emits the expression that selects one of the {@link emptyTailConstants} by schema version. */
 export function emptyTail(block: Block, scope: Scope, variable = 'this.actingVersion'): string {
   const choices = emptyTails(block, scope).earlier.map(
     ({ beforeVersion }) => `${variable} < ${beforeVersion} ? ${scope.emptyTail}_BEFORE_${beforeVersion} : `,

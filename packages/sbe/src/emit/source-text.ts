@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Snippets of TypeScript source, as lines. The formatter indents them. */
+/** Builds snippets of TypeScript source, as arrays of lines. The formatter indents them later. */
 
 /** Prepends a one-line docstring to the lines, unless `doc` is empty. */
 export function withDocComment(doc: string, lines: readonly string[]): string[] {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Emits what belongs to a schema besides its messages: enumerations, sets, composites, and the table of messages. */
+/** Emits the parts of a schema other than messages: enumerations, sets, composites, and the table of messages. */
 import type { Composite, Enumeration, FlagSet, HeaderNumber, Message, Schema } from '../model/model.ts';
 import { upperSnake } from '../model/names.ts';
 import { is64Bit, readHeader } from '../model/numbers.ts';
@@ -80,7 +80,7 @@ export function emitComposite(composite: Composite): string[][] {
   ];
 }
 
-/** Emits the schema's table of messages, which the router uses. */
+/** Emits the schema's table of messages, which is used to dispatch a received message by its template id. */
 export function emitSchema(schema: Schema, messages: readonly Message[]): string[][] {
   const rows = messages.map(
     ({ name, templateId, sinceVersion }) =>

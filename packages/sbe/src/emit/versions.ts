@@ -3,8 +3,8 @@
 import type { Block, BlockHistory, Message } from '../model/model.ts';
 
 /**
- * The versions in which the layout of a message changed, in ascending order from 0. The messages of this repository's
- * own tables are written only in their current version.
+ * Returns the schema versions in which the layout of a message changed, in ascending order from 0. For this
+ * repository's internal schemas, it returns only the current version, because no other version is ever written.
  */
 export function layoutVersions(message: Message): number[] {
   const changes = (block: Block): number[] => [
@@ -21,10 +21,7 @@ export function blockLengthIn({ blockLength, history }: Block, version: number):
   return history?.earlierLengths.find(({ beforeVersion }) => version < beforeVersion)?.blockLength ?? blockLength;
 }
 
-/**
- * Source text that applies to the versions below `beforeVersion`, starting at the `beforeVersion` of the previous
- * variant.
- */
+/** Source text for a range of schema versions: from the previous variant's `beforeVersion` to just below this one's. */
 interface Variant {
   readonly beforeVersion: number;
   readonly text: string;
@@ -46,7 +43,9 @@ export function variantsOf(
   return { earlier, current: texts.at(-1) ?? '' };
 }
 
-/** Emits a conditional expression on the version in `variable`, or a plain expression if all versions agree. */
+/**
+ * Emits a conditional expression on the version in `variable`, or a plain expression if all versions have the same one.
+ */
 export function byVersion(
   versions: readonly number[],
   expressionIn: (version: number) => string,
@@ -88,7 +87,10 @@ export function writableCheck(message: Message): string {
   return `checkWritableVersion('${name}', version, SCHEMA_VERSION${oldest});`;
 }
 
-/** Emits the statement that rejects a received message whose header names a version older than the message type. */
+/**
+ * Emits the statement that rejects a received message if its header has a version in which the message did not exist
+ * yet.
+ */
 export function existenceCheck({ name, schema, sinceVersion }: Message): string[] {
   return sinceVersion === 0 || schema.header.version.constant !== undefined
     ? []

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * An SBE schema with every type and offset resolved. Both front ends (schema files, and the tables of this repository)
- * produce this model, and the emitter reads nothing else. An SBE message is a header, a block of fixed fields,
- * repeating groups, and variable-length data, in that order.
+ * The model of an SBE schema, with every type and offset resolved. It is built either from an XML schema file or from
+ * this repository's schema tables, and it is the only input of the code generator. An SBE message is a header, a block
+ * of fixed fields, repeating groups, and variable-length data, in that order.
  */
 
 /** Encodings of numbers. */
 export type Encoding = 'i8' | 'u8' | 'i16' | 'u16' | 'i32' | 'u32' | 'i64' | 'u64' | 'f32' | 'f64';
 
-/** Bytes of each encoding. */
+/** The length in bytes of a value in each encoding. */
 export const ENCODING_LENGTH: Readonly<Record<Encoding, number>> = {
   i8: 1,
   u8: 1,
@@ -25,23 +25,25 @@ export const ENCODING_LENGTH: Readonly<Record<Encoding, number>> = {
 /** Encodings of text. */
 export type TextEncoding = 'ascii' | 'latin1' | 'utf8';
 
-/** How a fixed field is presented to the user of the generated class. */
+/** The TypeScript type that a fixed field has in the generated class. */
 export type FieldType =
   /**
-   * A `number`, which is exact up to 2^53. With `withExact`, the field also has a getter with all 64 bits, and its
-   * setter also takes bigints. With `isWide`, which is for a little-endian i64, a value beyond 2^53 is given as a
-   * bigint, so that no value is rounded.
+   * A `number`, which is exact up to 2^53. If `withExact` is set, the field also has a bigint getter, and its setter
+   * also takes bigints. If `isWide` is set (only for a little-endian i64), a value beyond 2^53 is returned as a bigint
+   * instead of being rounded.
    */
   | { readonly kind: 'number'; readonly encoding: Encoding; readonly withExact: boolean; readonly isWide?: boolean }
-  /** `bigint` with all 64 bits. `withNumber` adds a getter that returns a number, and numbers can be set, too. */
+  /**
+   * A 64-bit `bigint`. If `withNumber` is set, the field also has a number getter, and its setter also takes numbers.
+   */
   | { readonly kind: 'bigint'; readonly encoding: 'i64' | 'u64'; readonly withNumber: boolean }
-  /** `boolean`: true for 1. */
+  /** A `boolean`. The encoded value 1 means true. */
   | { readonly kind: 'boolean'; readonly encoding: Encoding }
   /** A string of one character. */
   | { readonly kind: 'char' }
   /**
-   * One of the values of an enumeration. `isOpen`: the type in the API is `number`, because a peer may send any other
-   * value.
+   * A value of an enumeration. If `isOpen` is set, its TypeScript type is `number`, because a peer may send a value
+   * that the enumeration does not list.
    */
   | { readonly kind: 'enum'; readonly encoding: Encoding | 'char'; readonly name: string; readonly isOpen: boolean }
   /** Text of a fixed length, padded with zeros. */
@@ -50,12 +52,12 @@ export type FieldType =
   | { readonly kind: 'bytes' }
   /** An array of fixed length. Its elements are numbers, or bigints if `isBigint` is set for a 64-bit encoding. */
   | { readonly kind: 'array'; readonly encoding: Encoding; readonly count: number; readonly isBigint: boolean }
-  /** Several fields as one. */
+  /** An SBE composite: a named type that groups several fields. */
   | { readonly kind: 'composite'; readonly name: string };
 
 /**
- * The range of values that a field, or each of its elements, may have. The values are decimal text, and characters are
- * given by their codes.
+ * The range of values that a field, or each of its elements, may have. The limits are decimal strings. For a character
+ * field, they are character codes.
  */
 export interface Range {
   readonly min: string;
@@ -79,8 +81,8 @@ export interface Field {
   /** First schema version that has the field. */
   readonly sinceVersion: number;
   /**
-   * The source text of what the getter returns if the sender's version does not have the field, or if the field holds
-   * `nullValue`.
+   * The expression that the generated getter returns for a missing value. A value is missing if the sender's schema
+   * version does not have the field, or if the field holds `nullValue`.
    */
   readonly absent: string;
   /**
@@ -90,9 +92,9 @@ export interface Field {
   readonly nullValue: string | undefined;
   /** The range that setters accept. Without a range, setters check nothing. */
   readonly range?: Range | undefined;
-  /** Name of the set, if the number consists of flags. */
+  /** The name of the SBE set, if the field is a bit set of flags. */
   readonly flags?: string | undefined;
-  /** The enumeration values or set flags of this field that some schema versions do not have. */
+  /** This field's enumeration values or set flags that were added after the first schema version. */
   readonly newerValues?: readonly NewerValue[] | undefined;
 }
 
@@ -111,7 +113,7 @@ export interface Constant {
   readonly value: string;
   /** Type as source text. */
   readonly type: string;
-  /** The value in JSON. */
+  /** The value as it appears in JSON output. */
   readonly json: string | number | boolean;
   readonly doc: string;
 }
@@ -132,25 +134,25 @@ export interface Data {
 
 /** How the fixed fields of a block were laid out in earlier versions. */
 export interface BlockHistory {
-  /** The length in bytes for the versions below `beforeVersion`, in ascending version order. */
+  /** The earlier block lengths, in ascending version order. Each applies to the versions below its `beforeVersion`. */
   readonly earlierLengths: readonly { readonly beforeVersion: number; readonly blockLength: number }[];
-  /** Changes that make it impossible to write the versions below `beforeVersion`. */
+  /** Incompatible layout changes. Messages can't be encoded for a schema version below `beforeVersion`. */
   readonly breakingChanges: readonly { readonly beforeVersion: number; readonly reason: string }[];
 }
 
 /** Fixed fields, groups and data: a message without its header, or one element of a group. */
 export interface Block {
-  /** Bytes of the fixed fields. */
+  /** The total length of the fixed fields, in bytes. */
   readonly blockLength: number;
   readonly fields: readonly Field[];
   readonly constants: readonly Constant[];
   readonly groups: readonly Group[];
   readonly data: readonly Data[];
-  /** Undefined for this repository's internal schemas, whose messages are written only in their current version. */
+  /** The layouts in earlier versions. Undefined for internal schemas, which only write their current version. */
   readonly history?: BlockHistory;
 }
 
-/** A number in the header of a message or of a group. */
+/** A numeric field in the header of a message or group, such as the block length. */
 export interface HeaderNumber {
   readonly offset: number;
   readonly encoding: Encoding;
@@ -190,7 +192,7 @@ export interface Schema {
   readonly id: number;
   readonly version: number;
   readonly doc: string;
-  /** Where the schema is defined, for docstrings. */
+  /** Where the schema is defined. The generated docstrings cite this text. */
   readonly source: string;
   readonly isLittleEndian: boolean;
   /**
@@ -202,7 +204,7 @@ export interface Schema {
   readonly header: MessageHeader;
 }
 
-/** A definition that is generated into its own file. */
+/** The type name and file name of a generated definition. */
 export interface Named {
   readonly name: string;
   /** Name of the file without its extension. Default: `name` in kebab case. */
@@ -214,7 +216,7 @@ export interface Enumeration extends Named {
   readonly kind: 'sbe-enum';
   readonly doc: string;
   readonly encoding: Encoding | 'char';
-  /** Values as source text. */
+  /** The members of the enumeration. Each `value` is a TypeScript literal. */
   readonly values: readonly { readonly name: string; readonly value: string; readonly doc: string }[];
 }
 
@@ -256,7 +258,7 @@ export type Definition = Enumeration | FlagSet | Composite | Message;
 
 const u16At = (offset: number): HeaderNumber => ({ offset, encoding: 'u16' });
 
-/** The header that most schemas have. */
+/** The standard SBE message header, which most schemas use. */
 export const STANDARD_HEADER: MessageHeader = {
   length: 8,
   blockLength: u16At(0),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Spellings of one name in the generated code. */
+/** Converts names between the case styles of the generated code. */
 
 /** `termOffset` → `TERM_OFFSET`. */
 export function upperSnake(name: string): string {

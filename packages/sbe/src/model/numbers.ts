@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Expressions that read and write numbers, by encoding and byte order. */
+/** Generates the expressions that read and write a number in a given encoding and byte order. */
 import type { Encoding, HeaderNumber, Schema } from './model.ts';
 
-/** The little-endian encodings for which AtomicBuffer has methods, with the suffixes of the method names. */
+/** The suffixes of AtomicBuffer's get and put methods, by encoding. These methods are little-endian. */
 const BUFFER_METHODS: Readonly<Partial<Record<Encoding, string>>> = {
   i8: 'Int8',
   u8: 'Uint8',
@@ -28,7 +28,7 @@ const VIEW_METHODS: Readonly<Record<Encoding, string>> = {
 
 const ONE_BYTE: readonly Encoding[] = ['i8', 'u8'];
 
-/** Whether the encoding has more values than a number can hold. */
+/** Whether this is a 64-bit integer encoding, whose values may not fit a JavaScript number exactly. */
 export function is64Bit(encoding: Encoding | 'char'): encoding is 'i64' | 'u64' {
   return encoding === 'i64' || encoding === 'u64';
 }
@@ -85,17 +85,16 @@ export function numberToBytes(value: number, length: number, isLittleEndian: boo
   return isLittleEndian ? bytes : bytes.reverse();
 }
 
-/** Emits the expression `at` plus `offset` bytes. */
+/** Returns the expression `at + offset`, or only `at` if `offset` is 0. */
 export function emitOffset(at: string, offset: number): string {
   return offset === 0 ? at : `${at} + ${offset}`;
 }
 
 /**
- * Emits an expression that reads one number of a header. The header is at the offset `start` in the variable `buffer`.
+ * Returns an expression that reads one header field from the variable `buffer`. The header begins at offset `start`.
  */
 export function readHeader({ encoding, offset, constant }: HeaderNumber, schema: Schema, start = 'start'): string {
-  // The DataView is used directly, which saves a call of the buffer's method. That matters because each message's
-  // header is read several times.
+  // Read from the DataView directly to save a method call, because each message's header is read several times.
   const read = is64Bit(encoding) ? readNumber : readByView;
   return constant?.toString() ?? read(encoding, schema.isLittleEndian, emitOffset(start, offset), 'buffer');
 }

@@ -18,7 +18,7 @@ const ORDER = ['field', 'group', 'data'];
  * Reads the fields, groups and data of a message or group.
  *
  * @param owner the name of the message or group in the generated code.
- * @param sinceVersion the first schema version that has the message. Every sender has the fields of that version.
+ * @param sinceVersion the first schema version that has the message. Fields from that version are always present.
  * @param inHeader the header field that holds the block length.
  */
 export function readBlock(
@@ -93,14 +93,14 @@ export function readBlock(
   };
 }
 
-/** The first version that has a field. */
+/** Returns the first schema version that has this field, group or data element. */
 function versionOf(child: Element, types: Types): number {
   const ofType = child.tag === 'field' ? types.sinceVersionOf(child.require('type')) : 0;
   const version = Math.max(child.integer('sinceVersion', 0), ofType);
   if (version > types.schema.version) {
     throw child.error(
       `has the sinceVersion ${version}`,
-      `Raise the version of the schema, which is ${types.schema.version}.`,
+      `Raise the version of the schema, which is currently ${types.schema.version}.`,
     );
   }
   return version;

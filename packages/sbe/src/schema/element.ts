@@ -4,7 +4,7 @@ import { parseXml, XmlElement, XmlError, XmlText } from '@rgrove/parse-xml';
 
 /** A schema file. */
 export interface SchemaFile {
-  /** The path by which errors name the file. */
+  /** The path of the file, as error messages show it. */
   readonly path: string;
   readonly text: string;
 }
@@ -75,7 +75,7 @@ export class Element {
     return value;
   }
 
-  /** An attribute that is a non-negative integer; `fallback` if it is missing. */
+  /** Reads an attribute as a non-negative integer. Returns `fallback` if the attribute is missing. */
   integer(attribute: string, fallback?: number): number {
     const value = fallback === undefined ? this.require(attribute) : this.get(attribute);
     if (value === undefined) {
@@ -92,7 +92,7 @@ export class Element {
     return this.require('name');
   }
 
-  /** The name for the code, with `_` for each character that an identifier can't have. */
+  /** The name as a valid identifier for generated code. Invalid characters are replaced with `_`. */
   get identifier(): string {
     return this.name.replace(/\W/g, '_').replace(/^(?=\d|$|__proto__$)/, '_');
   }
@@ -187,7 +187,10 @@ class FileReader {
   #include(element: Element): Element {
     const href = element.require('href');
     if (element.get('xpointer') !== undefined) {
-      throw element.error('has an xpointer, which is not supported', 'Put that part into a separate file.');
+      throw element.error(
+        'has an xpointer, which is not supported',
+        'Move the elements to include into a separate file.',
+      );
     }
     let included: SchemaFile;
     try {
@@ -196,7 +199,7 @@ class FileReader {
       throw element.error(`cannot include ${href}`, error instanceof Error ? error.message : String(error));
     }
     if (this.#includeChain.includes(included.path)) {
-      throw element.error(`includes ${href}, which includes this file`, 'Remove one of the two.');
+      throw element.error(`includes ${href}, which includes this file`, 'Remove one of the two includes.');
     }
     return readElements(included, this.#readInclude, this.#includeChain);
   }

@@ -15,7 +15,7 @@ export interface ResolvedType {
   readonly range?: Range;
   /** The null value that a <type> declares. As in sbe-tool, this value applies only to optional fields. */
   readonly optionalNull?: string | undefined;
-  /** Name of the set. */
+  /** The name of the SBE set, if the type is a bit set of flags. */
   readonly flags?: string;
   readonly constant?: ConstantValue;
   /** The values of an enumeration, by the names that a `valueRef` uses. */
@@ -25,7 +25,7 @@ export interface ResolvedType {
   readonly extendedInVersion?: number;
 }
 
-/** The source text of the empty value that a getter returns for an absent field. Other kinds return undefined. */
+/** The expression that a getter returns for an absent field, by kind. Kinds that are not listed return undefined. */
 const EMPTY: Partial<Record<FieldType['kind'], string>> = { text: "''", bytes: 'new Uint8Array(0)', array: '[]' };
 
 /** Creates a field from its resolved type, and from its name, offset, description and first version. */
@@ -54,7 +54,7 @@ export function fieldOf(
   };
 }
 
-/** The name suffixes of the additional properties that a field of this type gets. */
+/** Returns the name suffixes of the additional accessors that are generated for a field of this type. */
 export function suffixesOf(type: FieldType): string[] {
   if (type.kind === 'array' || type.kind === 'text') {
     return [type.kind === 'array' ? 'At' : 'Bytes'];

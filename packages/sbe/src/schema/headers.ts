@@ -21,7 +21,7 @@ export function headerNumber(
   if ((type?.kind !== 'number' && type?.kind !== 'bigint') || type.encoding.startsWith('f')) {
     throw composite.error(
       `has no ${name}`,
-      `Add <type name="${name}" primitiveType="uint16"/>; other integers work, too.`,
+      `Add <type name="${name}" primitiveType="uint16"/>; other integer types also work.`,
     );
   }
   // Read the header field as unsigned, so that a negative value is rejected as too large.
@@ -37,10 +37,13 @@ export function headerNumber(
 /**
  * Checks that a value of the element, such as its id, fits into a field of the header.
  *
- * @throws SchemaError if the value is too large for that number's encoding.
+ * @throws SchemaError if the value is too large for that field's encoding.
  */
 export function requireFit(element: Element, what: string, value: number, { encoding, constant }: HeaderNumber): void {
   if (constant === undefined && value >= 256 ** ENCODING_LENGTH[encoding]) {
-    throw element.error(`has the ${what} ${value}, which does not fit its header`, 'Use a larger type in the header.');
+    throw element.error(
+      `has the ${what} ${value}, which is too large for its header field`,
+      'Use a larger type in the header.',
+    );
   }
 }

@@ -38,7 +38,8 @@ export class MemberNames {
    * Returns the property name for a field. That is the field's name in the schema with a lower-case first letter. If
    * that name is taken, `_` is appended.
    *
-   * @param suffixes the name suffixes of the field's additional properties, whose names must be free too.
+   * @param suffixes the suffixes of the field's additional accessors, such as `Length`. Their names must also be
+   *   unused.
    */
   add(element: Element, suffixes: readonly string[] = []): string {
     const { identifier } = element;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads an SBE schema file: the front end of the generator for users. */
+/** Parses a user's SBE schema file into the model from which code is generated. */
 
 import type { Definition, HeaderNumber, Message, Schema } from '../model/model.ts';
 import { STANDARD_HEADER } from '../model/model.ts';
@@ -48,7 +48,7 @@ export function readSchema(
   }
   types.declare();
   if (headerElement.children.length > STANDARD_MEMBERS) {
-    // The header has additional members. The user must write them, so the header gets a generated class.
+    // The header has non-standard fields. The application must fill them in, so generate a class for the header.
     types.resolve(headerElement);
   }
   const messages = readMessages(messageElements, types);
@@ -56,8 +56,8 @@ export function readSchema(
 }
 
 /**
- * Collects the elements with these tags. The search also looks into nested copies of the enclosing element, because an
- * included file may repeat that element.
+ * Collects the elements with these tags. It also searches nested wrappers, such as <types> within <types>, because an
+ * included file may bring its own wrapper element.
  */
 function unwrap(element: Element, tags: readonly string[], warn: Warn): Element[] {
   return tags.includes(element.tag)

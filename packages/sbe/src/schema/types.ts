@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Resolves the types of a schema. A resolved type says how a field is encoded, and how the generated code presents it.
- */
+/** Resolves the types of a schema. A resolved type says how a field is encoded, and which TypeScript type it has. */
 
 import type { Constant, Definition, Encoding, Field, FieldType, Named, NewerValue, Schema } from '../model/model.ts';
 import { capitalized, kebab, upperSnake } from '../model/names.ts';
@@ -24,7 +22,7 @@ import {
   textEncodingOf,
 } from './values.ts';
 
-/** How 64-bit integers are presented. */
+/** The TypeScript type of 64-bit integers in the generated code. */
 export type Int64Type = 'bigint' | 'number';
 
 /**
@@ -76,7 +74,7 @@ export class Types {
     }
   }
 
-  /** The name of a type or message in the code. `owner` is the composite that defines the type. */
+  /** Returns the generated name of a type or message. For a nested type, `owner` names the enclosing composite. */
   nameOf(element: Element, owner = ''): Named {
     const kind = element.tag === 'enum' || element.tag === 'set' ? 'values' : 'flyweight';
     const named = this.#namedTypes.get(element) ?? this.names.definition(kind, element.identifier, owner);
@@ -103,7 +101,7 @@ export class Types {
     return this.#byName.get(name)?.integer('sinceVersion', 0) ?? 0;
   }
 
-  /** Returns the composite type with this name. This method looks up the types of headers and variable-length data. */
+  /** Returns the composite type with this name. Used for the types of headers and variable-length data. */
   composite(name: string, referrer: Element): Element {
     const element = this.#byName.get(name);
     if (element?.tag !== 'composite') {
@@ -137,7 +135,7 @@ export class Types {
     return { members, length };
   }
 
-  /** The primitive type that an attribute names. */
+  /** Returns the primitive type whose name is the value of `attribute`. */
   primitive(element: Element, attribute = 'primitiveType'): Primitive {
     const name = element.require(attribute);
     const primitive = primitiveOf(name);
@@ -147,7 +145,7 @@ export class Types {
     return primitive;
   }
 
-  /** The value of an enumeration that a `valueRef` names. */
+  /** Resolves a `valueRef` attribute, such as `Side.BUY`, to the enumeration value. */
   valueRef(reference: string, referrer: Element): ConstantValue {
     const [enumName = '', valueName = ''] = reference.split('.');
     const value = this.named(enumName, referrer).values?.get(valueName);
@@ -235,8 +233,8 @@ export class Types {
   }
 
   /**
-   * Returns the primitive type of an enumeration's or set's `encodingType`, and the element with its attributes. That
-   * element is the <type> that `encodingType` names, or else the enumeration or set itself.
+   * Resolves the `encodingType` of an enumeration or set. Returns the primitive type, and the element from which to
+   * read attributes such as `nullValue`. That element is the referenced <type> if there is one, or else `element`.
    */
   #encodingOf(element: Element): [Primitive, Element] {
     const name = element.require('encodingType');
@@ -340,14 +338,14 @@ const RESERVED_NAMES =
   SbeJson SbeJsonReader SbeJsonValue SbeLayout SbeSchema SCHEMA_ID SCHEMA_VERSION String Symbol
   TEMPLATE_ID Uint8Array WeakMap WeakSet _`.split(/\s+/);
 
-/** For each kind of definition, the identifiers that the generated code declares for a name. */
+/** The identifiers that the generated code declares for a definition, by kind of definition. */
 const DECLARED_NAMES = {
   values: (name: string) => [name],
   flyweight: (name: string) => [`${name}Flyweight`, `${name}Fields`],
   group: (name: string) => [name, `${name}Fields`, `${upperSnake(name)}_EMPTY_TAIL`],
 };
 
-/** Assigns unique names. If two definitions want the same name, the first one gets the name unchanged. */
+/** Assigns unique names. If two definitions have the same name, the first one keeps it and the second is renamed. */
 class TypeNames {
   readonly #identifiers: Set<string>;
   readonly #modules: Set<string>;

@@ -26,19 +26,25 @@ const TEXT_ENCODINGS = new Map<string, TextEncoding>([
 /** A constant without its name. */
 export type ConstantValue = Pick<Constant, 'value' | 'type' | 'json'>;
 
-/** Returns the text encoding of a type. An unsupported character set gives `bytes`, which the user must decode. */
+/**
+ * Returns the text encoding of a type. For an unsupported character set it returns `bytes`, and the application must
+ * decode the text.
+ */
 export function textEncodingOf(element: Element, { encoding }: Primitive, warn: Warn): TextEncoding | 'bytes' {
   const name = element.get('characterEncoding') || (encoding === 'char' ? 'ascii' : '');
   const textEncoding = TEXT_ENCODINGS.get(name.toLowerCase().replace(/[\W_]/g, ''));
   if (textEncoding === undefined && name !== '') {
     warn(
-      element.error(`has the characterEncoding "${name}", so its fields are bytes`, 'Read them with a TextDecoder.'),
+      element.error(
+        `has the characterEncoding "${name}", which is not supported, so its fields are returned as bytes`,
+        'Read them with a TextDecoder.',
+      ),
     );
   }
   return textEncoding ?? 'bytes';
 }
 
-/** Bytes of one value. */
+/** Returns the length in bytes of one value in this encoding. */
 export function encodingByteLength(encoding: Encoding | 'char'): number {
   return encoding === 'char' ? 1 : ENCODING_LENGTH[encoding];
 }
@@ -53,7 +59,7 @@ export function limitsOf(encoding: Encoding | 'char'): Pick<Range, 'min' | 'max'
   return { min: `${min}`, max: `${min + count - 1n}` };
 }
 
-/** Parses a value into decimal text, without checking that it fits the encoding. A character becomes its code. */
+/** Converts a schema value to a decimal string, without a range check. A character becomes its character code. */
 function parse(element: Element, what: string, text: string, encoding: Encoding | 'char'): string {
   const trimmed = text.trim() || text;
   if (encoding === 'char' && trimmed.length === 1) {
@@ -102,8 +108,8 @@ export function declaredNull(element: Element, { encoding }: Primitive, warn: Wa
     // issues 917 and 958).
     warn(
       element.error(
-        'has nullValue="0", which is taken as the byte 0; sbe-tool takes it as the digit',
-        'Remove the attribute, so that both use the byte 0.',
+        'has nullValue="0", which is taken as the byte 0; sbe-tool takes it as the digit character',
+        'Remove the attribute, so that both generators use the byte 0.',
       ),
     );
     return text;
@@ -155,7 +161,7 @@ export function flagOf(element: Element, bits: number): FlagSet['bits'][number] 
   return { name: element.identifier, bit: Number(text), doc: element.doc };
 }
 
-/** Keeps the last row of each name, as sbe-tool does. */
+/** Removes rows with duplicate names. The last one wins, as in sbe-tool. */
 export function lastOfEachName<T extends { readonly name: string }>(rows: readonly T[]): T[] {
   return [...new Map(rows.map((row) => [row.name, row])).values()];
 }

@@ -71,7 +71,8 @@ export function historyOf(
 }
 
 /**
- * A `<group>` or a `<data>` element. `sinceVersion` is 0 if the element is as old as the enclosing message or group.
+ * A `<group>` or a `<data>` element. `sinceVersion` is 0 if the element was added together with the enclosing message
+ * or group.
  */
 export interface VersionedPart {
   readonly element: Element;
@@ -80,7 +81,7 @@ export interface VersionedPart {
 
 /**
  * Warns about each new group or data element that an old reader can't skip. SBE 1.0 gives a reader the length of the
- * fixed fields only, so the reader mistakes an unknown part for whatever it expects next.
+ * fixed fields only, so the reader mistakes an unknown group or data element for the next element that it knows.
  */
 export function warnAboutNewParts(block: Element, parts: readonly VersionedPart[], warn: Warn): void {
   for (const [index, { element, sinceVersion }] of parts.entries()) {

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The aeron-view command: serves the page until it is stopped. */
+/** The aeron-view command: serves the monitoring web page until the process is stopped. */
 import { once } from 'node:events';
 import { runProgram } from '@aeron/core/internal-program';
 import { AeronView } from '../http/aeron-view.ts';
@@ -12,7 +12,7 @@ void runProgram({
   examples: [
     'aeron-view                        everything that runs on this machine',
     'aeron-view /dev/shm/aeron-prices  one driver',
-    'aeron-view --connect london=URL   also another machine, through an SSH tunnel to its aeron-view',
+    'aeron-view --connect london=URL   add a remote aeron-view, reached through an SSH tunnel',
   ],
   arguments: [
     { usage: '[directories...]', doc: 'show only the drivers, archives and clusters in or below these directories' },

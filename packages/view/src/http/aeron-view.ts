@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Starts and stops a view. */
+/** Starts and stops the aeron-view web server. */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
@@ -34,7 +34,7 @@ export interface AeronViewOptions {
   readonly port?: number | undefined;
   /** The secret in the URL: 16 to 128 letters, digits, `-` or `_`. Default: a random one. */
   readonly token?: string | undefined;
-  /** Views on other machines to show as well, each as `name=URL`. */
+  /** The aeron-view servers on other machines whose data to show as well, each as `name=URL`. */
   readonly connect?: readonly string[] | undefined;
   /** Receives the log messages. By default, warnings and errors go to standard error. */
   readonly logger?: Logger | undefined;
@@ -54,7 +54,7 @@ export class AeronView implements AsyncDisposable {
   }
 
   /**
-   * Starts a view in this thread.
+   * Starts the web server in this thread.
    *
    * @throws AeronError CONFIGURATION if an option is invalid or the port is in use.
    */
@@ -87,7 +87,7 @@ export class AeronView implements AsyncDisposable {
     return new AeronView(server, monitor, token);
   }
 
-  /** Whether a page requested data in the last five seconds. */
+  /** Whether a browser requested data in the last five seconds. */
   get isWatched(): boolean {
     return this.#monitor.isWatched;
   }

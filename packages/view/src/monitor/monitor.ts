@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Takes samples, and keeps them as time series. Requests trigger the samples. While there are no requests, a slow timer
- * triggers them.
+ * Samples the state of the drivers, and stores the samples as time series. HTTP requests trigger the sampling. While
+ * there are no requests, a slow timer triggers it.
  */
 import { NS_PER_MS, type Platform } from '@aeron/core/internal';
 import { type DriverState, groupIntoClusters } from '@aeron/driver/internal-findings';
@@ -21,7 +21,7 @@ import type { RemoteView } from './remote-view.ts';
 /** A sample is reused for this long. Each page polls once a second, so several pages share one sample. */
 const SAMPLE_TTL_MS = 800;
 const WATCHED_MS = 5000;
-/** Without an open page, the delay between samples is 300 times the duration of a sample, within these limits. */
+/** While no browser is polling, the sampling interval is 300 times the duration of a sample, within these limits. */
 const IDLE_BACKOFF = { factor: 300, minMs: 5000, maxMs: 60_000 };
 
 type MonitorPlatform = Pick<Platform, 'clock' | 'scheduler'>;
@@ -50,8 +50,8 @@ export class Monitor {
   }
 
   /**
-   * Returns this machine's drivers, for other views. Remote drivers are omitted, so two views can show each other
-   * without a loop.
+   * Returns this machine's drivers to other aeron-view servers. Remote drivers are omitted, so that two servers can
+   * connect to each other without a loop.
    */
   localDrivers(): readonly DriverState[] {
     this.refresh();
@@ -75,7 +75,7 @@ export class Monitor {
     };
   }
 
-  /** Takes a sample, unless the last one is fresh. */
+  /** Takes a sample, unless the last one is less than `SAMPLE_TTL_MS` old. */
   refresh(): void {
     const startMs = this.#nowMs();
     if (startMs - this.#sampledMs < SAMPLE_TTL_MS) {
@@ -125,7 +125,7 @@ export class Monitor {
   }
 }
 
-// The values of the last hour in bounded memory: every sample of the last minutes, and averages of the older ones.
+// Stores one hour of values in bounded memory: every sample of the last few minutes, and averages of older samples.
 
 const AVERAGE_OVER_MS = 15_000;
 /** The maximum number of series that are kept. Each takes about 2.5 KiB. */
@@ -139,8 +139,8 @@ interface SampleRow {
 
 export class TimeSeries {
   /**
-   * The column of each series. A series keeps its column until it disappears. Values before `sinceMs` belong to an
-   * earlier series in the same column.
+   * Maps each series to its column in the sample rows. Columns are reused, so values before `sinceMs` belong to an
+   * earlier series.
    */
   readonly #series = new Map<string, { readonly column: number; readonly sinceMs: number; lastMs: number }>();
   readonly #freeColumns: number[] = [];
@@ -188,7 +188,7 @@ export class TimeSeries {
 
   /**
    * Removes the series that have had no value for some minutes. The delay lets a series survive a short outage of its
-   * machine. If the limit of series is reached, series without a value are removed immediately.
+   * machine. Once there are `SERIES_MAX` series, series without a value are removed immediately.
    */
   #evictStaleSeries(timeMs: number, values: ReadonlyMap<string, number>): void {
     const isFull = this.#series.size >= SERIES_MAX;
@@ -256,7 +256,7 @@ export class Timeline {
           span = undefined;
         }
         if (span !== undefined && span.phase !== 'election' && phase !== 'election' && member.elections.rate > 0) {
-          // A whole election took place between two samples.
+          // An election started and finished between two samples.
           this.#spans.push({ ...span, phase: 'election', fromMs: span.toMs, toMs: timeMs });
           span = undefined;
         }

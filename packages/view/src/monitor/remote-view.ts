@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Fetches the drivers of another machine from its view. That view is not trusted. */
+/** Fetches the state of another machine's drivers from the aeron-view server there. That server is not trusted. */
 
 import { AeronError, toError } from '@aeron/core/internal';
 import type { DriverState } from '@aeron/driver/internal-findings';

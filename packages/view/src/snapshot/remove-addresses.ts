@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Anonymises a snapshot for a public bug report. Any text that users choose may contain a host name, and no pattern
- * finds every host name. So all such text is replaced. Equal strings get equal replacements, so the relations in the
- * snapshot stay visible.
+ * Anonymises a snapshot for a public bug report. All user-chosen text is replaced, because it may contain a host name,
+ * and no pattern finds every host name. Equal strings get equal pseudonyms, so a reader can still see which entries
+ * belong together.
  */
 import type { ClientState, DriverState, StreamState } from '@aeron/driver/internal-findings';
 import type { Snapshot } from './snapshot.ts';

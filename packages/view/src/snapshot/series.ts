@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The values that have plots. A series is named `<kind> <owner> <measure>`. */
+/** The time series that the page plots. A series is named `<kind> <owner> <measure>`. */
 import { backlogOf, buildFlows, type DriverState, groupIntoClusters } from '@aeron/driver/internal-findings';
 
 const PLOTTED_RATES = [
@@ -11,8 +11,8 @@ const PLOTTED_RATES = [
 ];
 
 /**
- * Returns the current value of each series. The series of streams come last, because there can be too many of them to
- * keep.
+ * Returns the current value of each series. Per-stream series come last, so they are dropped first if there are too
+ * many.
  */
 export function measure(drivers: readonly DriverState[]): Map<string, number> {
   const values = new Map([
@@ -53,7 +53,7 @@ export function measure(drivers: readonly DriverState[]): Map<string, number> {
   return values;
 }
 
-/** The key of the stream that a series is about, if any. */
+/** Returns the flow key in the name of a per-stream series, or undefined for any other series. */
 export function flowOfSeries(name: string): string | undefined {
   return name.startsWith('flow ') ? name.split(' ')[1] : undefined;
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Validates snapshot files and the responses of other views. Unknown properties are dropped. */
+/** Validates snapshot files and the responses of other `aeron-view` processes. Unknown properties are dropped. */
 import type { DriverState } from '@aeron/driver/internal-findings';
 import * as v from 'valibot';
 import { PHASES, SNAPSHOT_FORMAT, type Snapshot } from './snapshot.ts';
 
-/** A bounded number. The range is wide enough for the rate of any int64, and narrow enough that sums stay finite. */
+/** A bounded number. The range is wide enough for an int64 counter's rate, and narrow enough that sums stay finite. */
 const number = v.pipe(v.number(), v.minValue(-1e24), v.maxValue(1e24));
 const maybeNumber = v.nullable(number);
 /** A timestamp in epoch ms, within the range of `Date`. */
@@ -65,7 +65,7 @@ const archive = v.object({
   recordings: list(recording),
   replayIds: list(number),
 });
-/** A consumer of a topic. Most fields are optional, because older views and files do not have them. */
+/** A consumer of a topic. Most fields are optional, because older releases do not write them. */
 const consumer = v.object({
   topic: text,
   name: text,
@@ -142,12 +142,14 @@ const snapshot = v.object({
   ),
 });
 
-/** Parses and validates the drivers that another view sent. @throws Error that names the first invalid field. */
+/** Parses and validates a saved snapshot. @throws Error that names the first invalid field. */
 export function parseSnapshot(json: string): Snapshot {
   return parse(snapshot, json);
 }
 
-/** Parses and validates the drivers that another view sent. @throws Error that names the first invalid field. */
+/**
+ * Parses and validates the driver states from another `aeron-view`. @throws Error that names the first invalid field.
+ */
 export function parseDrivers(json: string): DriverState[] {
   return parse(drivers, json);
 }

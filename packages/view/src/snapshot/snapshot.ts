@@ -53,10 +53,10 @@ export function phaseOf({ status }: DriverState, { moduleState, electionState, r
 }
 
 /**
- * The ids of the members that are down, including those that left no files on any machine of this view.
+ * Returns the ids of the members that are down, even if no monitored machine has their files.
  *
- * If a leader is visible, the result is the leader's unreachable followers. Otherwise it is the members that appear in
- * the timeline. Members that are running now are excluded.
+ * If the leader is monitored, these are its unreachable followers. Otherwise they are the members that appear in the
+ * timeline. In both cases, members that are running now are excluded.
  *
  * @param cluster undefined if all its members are gone.
  * @param spans the timeline of that cluster.

@@ -41,10 +41,7 @@ export class BackgroundSyncs {
     return deletion;
   }
 
-  /**
-   * Closes the file now, or after its last pending sync: until then the file's descriptor must not be reused for
-   * another file.
-   */
+  /** Closes the file once it has no pending sync. Closing earlier would let another file reuse the descriptor. */
   close(descriptor: number): void {
     const syncing = this.#descriptors.get(descriptor);
     if (syncing === undefined) {

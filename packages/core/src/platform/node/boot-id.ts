@@ -7,7 +7,7 @@ interface Koffi {
   load(path: null): { func(definition: string): (...values: unknown[]) => number };
 }
 
-/** Space for a UUID and its terminating zero. */
+/** Enough bytes for a UUID string and its terminating NUL. */
 const TEXT_LENGTH = 64;
 
 const boundSysctl = boundOnce(() =>

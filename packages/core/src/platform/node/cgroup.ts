@@ -33,7 +33,8 @@ export function cgroupMemory(): CgroupMemory | undefined {
 }
 
 /**
- * Finds the lowest limit among the process's cgroup and those above it. A container sees its own cgroup at the root.
+ * Finds the cgroup with the lowest memory limit among the process's cgroup and its ancestors. A container sees its own
+ * cgroup at the root.
  *
  * @param readFile returns the content of a file, or an empty string if it can't be read.
  * @returns a function that reads the current values, because a limit can change while the process runs.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The clocks of the operating system. `nanoTime` has the same zero in all threads of a process: the first thread sets
- * the zero, and the other threads inherit it. `nanoTime` allocates nothing but its result, because it is called in
+ * The clocks of the operating system. `nanoTime` has the same origin in all threads of a process: the first thread sets
+ * the origin, and the other threads inherit it. `nanoTime` allocates nothing but its result, because it is called in
  * every duty cycle.
  *
  * A breakpoint, a signal or a sleeping laptop can pause all threads together. Afterwards, no thread should conclude
@@ -20,7 +20,7 @@ import { isBunOrDeno } from './native/runtime.ts';
 const ZERO_KEY = 'aeron.clock.zero';
 const PAUSES_KEY = 'aeron.clock.pauses';
 /**
- * Indexes into the Int32Array that all threads share. The times in that array are in ticks, and overflow after six
+ * Indexes into the Int32Array that all threads share. Its times are in ticks of `TICK_NS`, and overflow after six
  * years.
  */
 const REQUEST_COUNT = 0;
@@ -34,7 +34,7 @@ const COUNTED_TICKS = 10;
 const TWO_POW_32 = 4294967296;
 /**
  * `nanoTime` starts beyond the range of int32. Otherwise V8 would optimise all timing code for small integers, and
- * discard that code two seconds later, when the first messages flow.
+ * deoptimise it two seconds later, just as the first messages flow.
  */
 const FIRST_READING_NS = 2n ** 31n;
 
@@ -54,7 +54,7 @@ function zeroWords(): Float64Array {
   const inherited = getEnvironmentData(ZERO_KEY);
   const originNs = threadOriginNs();
   const nowNs = originNs + readClock();
-  // Ignore an inherited origin that is in the future (the system time was set back): timers need a positive time.
+  // Ignore an inherited origin in the future, which means the system time was set back. Timers need a positive time.
   const zero = typeof inherited === 'bigint' && inherited < nowNs ? inherited : nowNs - FIRST_READING_NS;
   // The cast is needed because `setEnvironmentData` accepts any cloneable value, although its type does not say so.
   setEnvironmentData(ZERO_KEY, zero as unknown as number);
@@ -101,7 +101,7 @@ export class NodeClock implements Clock {
   }
 
   excludePauses(): () => void {
-    this.#detectPause(); // Record a reading, so that the time before this call does not look like a pause.
+    this.#detectPause(); // Record a clock reading, so that the time before this call is not mistaken for a pause.
     Atomics.add(this.#pauses, REQUEST_COUNT, 1);
     return () => void Atomics.sub(this.#pauses, REQUEST_COUNT, 1);
   }

@@ -18,7 +18,7 @@ export function hasImportedConfigured(): boolean {
 /**
  * Loads the module that a setting names, and returns one of its exports.
  *
- * @param property the setting, for errors.
+ * @param property the name of the setting, for error messages.
  * @param module a package, a URL, or a path relative to the working directory.
  * @param load replaces Node's `import`.
  * @returns undefined if the module has no such export.

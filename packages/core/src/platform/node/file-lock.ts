@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Advisory file locks by flock(2), which Node has no call for. */
+/** Advisory file locks through flock(2), for which Node has no API. */
 import { bindKoffi, boundOnce } from './native/bind-koffi.ts';
 import { win32 } from './native/win32.ts';
 

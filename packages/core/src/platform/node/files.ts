@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The operating system's files. All calls block. */
+/** Implements `Files` on the real file system. All calls block. */
 
 import * as fs from 'node:fs';
 import * as path from 'node:path';
@@ -19,7 +19,7 @@ import { blockingSync } from './thread-watch.ts';
 
 const { O_APPEND, O_CREAT, O_EXCL, O_NONBLOCK, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } = fs.constants;
 
-/** The type of an in-memory file system, on Linux. */
+/** The `statfs` type of tmpfs, Linux's in-memory file system. */
 const TMPFS_TYPE = 0x01021994;
 
 const OPEN_FLAGS = {
@@ -198,14 +198,14 @@ function openDirectory(name: string): number {
     return fs.openSync(name, fs.constants.O_RDONLY | fs.constants.O_DIRECTORY);
   }
   fs.opendirSync(name).closeSync(); // fails unless this is a directory, as O_DIRECTORY would
-  return fs.openSync(name, 'r+'); // Windows flushes only what is open for writing
+  return fs.openSync(name, 'r+'); // Windows can sync a directory only if it is open for writing
 }
 
 /**
- * Works around a bug in Node 20, which caches the result of the last `stat` without `bigint`. This function overwrites
- * that cache with the result for a directory. While the cached result describes a pipe or a socket, imports do not
- * follow symbolic links, which breaks pnpm projects. So this file always passes `bigint`, and calls this function after
- * Node functions that call `stat` internally.
+ * Works around a bug in Node 20, which caches the result of the last `stat` call without `bigint`. While the cached
+ * result describes a pipe or a socket, imports do not follow symbolic links, which breaks pnpm projects. This function
+ * overwrites the cache with the result for a directory. This file calls it after each Node function that calls `stat`
+ * internally, and passes `bigint` in its other `stat` calls.
  */
 function clearLastStat(): void {
   try {

@@ -8,8 +8,8 @@ import { preferredAddress } from '../preferred-address.ts';
  * of a name, which for `localhost` is often `::1`.
  *
  * @param host a name or an address. An IPv6 address may have brackets.
- * @throws the error of the lookup; ConfigurationError if `localhost` is not loopback, because listeners there may
- * require no credentials.
+ * @throws the error of the lookup; ConfigurationError if `localhost` does not resolve to a loopback address, because a
+ *   server on `localhost` may require no credentials.
  */
 export function resolveHost(host: string): Promise<string> {
   return new Promise((resolve, reject) => {

@@ -35,7 +35,7 @@ export function heapOptionMiB(): number | undefined {
   return Number([...options.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]) || undefined;
 }
 
-/** The real process and machine. `environment` is a copy, so later changes of `process.env` do not affect that copy. */
+/** Implements `Host` for the real process. `environment` is a copy, so later changes of `process.env` are ignored. */
 export class NodeHost implements Host {
   readonly pid = process.pid;
   readonly userName = userName();
@@ -72,7 +72,7 @@ export class NodeHost implements Host {
       return false; // `kill` interprets 0 and negative ids as process groups
     }
     if (isWorkerId(id)) {
-      return true; // assume it is alive: only its own process can check a worker thread
+      return true; // assume it is alive, because only the process that owns a worker thread can check that thread
     }
     try {
       process.kill(id, 0);
@@ -143,8 +143,8 @@ export function expectDebugger(): void {
 }
 
 /**
- * Whether the process accepts a debugger. Only the main thread can determine that, and it passes the result to the
- * threads that it starts afterwards.
+ * Whether the inspector is open, so that a debugger can attach. Only the main thread can determine that, and it passes
+ * the result to the threads that it starts afterwards.
  */
 export function isDebugged(): boolean {
   if (isMainThread) {
@@ -154,7 +154,7 @@ export function isDebugged(): boolean {
   return getEnvironmentData(DEBUGGED_KEY) === true || getEnvironmentData(EXPECTS_DEBUGGER_KEY) === true;
 }
 
-// One listener for all callbacks of this thread: Node warns if an emitter has more than ten.
+// The callbacks of `onExit`. They share one listener, because Node warns about more than ten listeners.
 const exitCallbacks = new Set<() => void>();
 
 function runExitCallbacks(): void {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes lines to standard output or standard error from any thread, and neither blocks nor throws. Node's own streams
- * queue without limit, block on files and terminals, crash the process after an error, and need the main thread.
+ * Writes lines to standard output or standard error from any thread, without blocking or throwing. Node's own streams
+ * can't be used: they queue without limit, block on files and terminals, crash the process after an error, and need the
+ * main thread.
  */
 
 import { constants, fstatSync, openSync, writeSync } from 'node:fs';
@@ -104,7 +105,7 @@ class NonBlockingOutput {
     realTime.setTimeout(() => this.#drain(), RETRY_MS).unref();
   }
 
-  /** Updates the queue after a write. @returns false if the write would have blocked. */
+  /** Writes the queued lines in this thread. @returns false if a write would have blocked. */
   #writeNow(): boolean {
     for (let first = this.#queue[0]; first !== undefined; first = this.#queue[0]) {
       const { bytes } = first;
@@ -140,7 +141,7 @@ class NonBlockingOutput {
   }
 }
 
-/** The outputs of this thread, by descriptor and by file. Two descriptors of one file share a queue, to keep order. */
+/** The outputs of this thread, by descriptor and by file. Descriptors of the same file share a queue, to keep order. */
 const outputs = new Map<number | string, NonBlockingOutput>();
 
 export function standardOutput(descriptor: 1 | 2): NonBlockingOutput {
@@ -159,7 +160,7 @@ function open(descriptor: 1 | 2, isFile: boolean, isPipe: boolean): NonBlockingO
   // mode.
   const flags = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
   const reopenedFd = isFile ? undefined : attempt(() => openSync(`/proc/self/fd/${descriptor}`, flags));
-  // Otherwise this relies on Node, which makes a pipe or a socket non-blocking when creating its stream.
+  // If reopening failed, rely on Node, which makes a pipe or a socket non-blocking when it creates the stream.
   const isNonBlocking = (): boolean =>
     isPipe && process.platform !== 'win32' && process[descriptor === 1 ? 'stdout' : 'stderr'] !== undefined;
   const output =

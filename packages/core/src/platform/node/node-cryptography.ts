@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The primitives of transport security, all from Node's OpenSSL. Nothing is loaded before its first use. */
+/** The cryptographic primitives for transport security, all from Node's OpenSSL. Each is loaded on first use. */
 import * as crypto from 'node:crypto';
 import { AEAD_TAG_LENGTH, type Aead, type Cryptography, type KeyPair } from '../platform.ts';
 import { loadOpenSsl, type OpenSsl, OpenSslAead } from './openssl-aead.ts';

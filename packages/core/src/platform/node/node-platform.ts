@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The platform of this thread, over Node and the operating system. */
+/** The real implementation of `Platform` for the current thread, based on Node and the operating system. */
 
 import diagnosticsChannel from 'node:diagnostics_channel';
 import { INT32_MAX, realTime } from '@aeron/base/internal';
@@ -18,11 +18,13 @@ import { NodeThreads } from './threads.ts';
 
 /** Options of the platform. */
 export interface NodePlatformOptions {
-  /** Provider of mapped files; default `auto`. */
+  /** Selects the provider that maps files into memory; default `auto`. */
   readonly mapping?: ChooseMapperOptions;
-  /** Transport of datagrams; default `dgram`, which works in every thread that returns to its event loop. */
+  /** Selects the UDP transport. The default, `dgram`, works in any thread that yields to its event loop. */
   readonly datagrams?: ChooseTransportOptions;
-  /** Who may use new files. By default, only this user may, except in a directory that was created for a group. */
+  /**
+   * Who may read and write new files. Default: only this user, unless the directory was created with `group` access.
+   */
   readonly fileAccess?: FileAccess;
 }
 
@@ -67,10 +69,7 @@ interface Handle {
 
 /** Schedules callbacks with the real timers, even if a test has replaced the global ones. */
 export class NodeScheduler implements Scheduler {
-  /**
-   * A timer that wakes the event loop. Without this timer, the loop could sleep although an unreferenced immediate is
-   * pending.
-   */
+  /** Wakes the event loop, which could otherwise sleep while an unref'd `setImmediate` callback is pending. */
   #wakeTimer: NodeJS.Timeout | undefined;
 
   soon(callback: () => void, keepAlive = true): unknown {

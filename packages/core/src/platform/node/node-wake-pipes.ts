@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Implements wake pipes as FIFOs. The sleeping thread locks its FIFO, and the kernel releases that lock however the
- * thread exits.
+ * Implements wake pipes, through which a sleeping thread is woken, as FIFOs. The sleeping thread locks its FIFO. The
+ * kernel releases that lock when the thread exits, even after a crash.
  */
 import { chmodSync, closeSync, constants, fstatSync, openSync, statSync } from 'node:fs';
 import { Socket } from 'node:net';
@@ -25,7 +25,7 @@ const NO_DESCRIPTOR = -1;
 export interface PolledSockets {
   /** @returns a descriptor that is readable while any of the sockets is readable; negative if there are no sockets. */
   prepareWait(): number;
-  /** Set after a wait: true if no socket is readable. */
+  /** Set after each wait. True if none of the sockets is readable. */
   isIdle: boolean;
 }
 
@@ -89,7 +89,7 @@ class NodeWakePipes implements WakePipes {
       this.#sockets.isIdle = count >= 0 && pollFds[SOCKETS + 1] === POLLIN;
     }
     if (count <= 0) {
-      return count === 0 ? 'timeout' : 'event-loop'; // the event loop delivers the signal that interrupted the call
+      return count === 0 ? 'timeout' : 'event-loop'; // a signal interrupted `ppoll`; the event loop must deliver it
     }
     if (pollFds[PIPE + 1] !== POLLIN) {
       fifo?.drain();
@@ -116,8 +116,8 @@ class Fifo implements WakePipe, WakePipeWriter {
   }
 
   /**
-   * Opens a FIFO. Returns undefined if the path is a link or an ordinary file. Another user may have put that file
-   * there, so it must never be written to.
+   * Opens a FIFO. Returns undefined if the path is a symbolic link or a regular file. Another user may have put such a
+   * file there, so it must never be written to.
    */
   static open(path: string, native: NativeCalls): Fifo | undefined {
     let descriptor: number;

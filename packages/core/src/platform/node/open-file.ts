@@ -104,14 +104,14 @@ export class NodeOpenFile implements OpenFile {
   close(): void {
     if (this.#descriptor >= 0) {
       const descriptor = this.#descriptor;
-      this.#descriptor = -1; // a second close could close another file with the same number
+      this.#descriptor = -1; // a second close could hit another file that reuses the descriptor
       this.#isLocked = false;
       this.#syncs.close(descriptor);
     }
   }
 }
 
-// Writes to a file with the C library. For one small frame, that takes a fifth less time than `fs.writeSync`.
+// Writes to a file with the C library. For one small frame, this takes 20 % less time than `fs.writeSync`.
 
 /** Writes to a file. Returns the bytes written, or 0 on failure: retry with `fs` to get the error. */
 type DirectWrite = (descriptor: number, source: Uint8Array, offset: number, length: number, position: number) => number;
@@ -170,7 +170,7 @@ const WHENCE_BY_PLATFORM: Readonly<Record<string, { readonly data: number; reado
   freebsd: { data: 3, hole: 4 },
   darwin: { data: 4, hole: 3 },
 };
-/** Unit of `blocks` in the file's metadata, bytes. */
+/** The size in bytes of the blocks that `fs.Stats.blocks` counts. */
 const BLOCK_LENGTH = 512;
 
 const boundSeek = boundOnce((): Seek | Error =>

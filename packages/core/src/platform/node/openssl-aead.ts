@@ -47,7 +47,7 @@ function bind(koffi: Koffi) {
     registers: new Float64Array(2),
     nonce: new DataView(scratch.buffer, 0, 12),
     nonceAddress: address,
-    /** Receives the lengths that OpenSSL returns. */
+    /** The address to which OpenSSL writes its output lengths. */
     lengthAddress: address + 16,
   };
 }

@@ -31,7 +31,7 @@ export function decrypt(
     decipher.final();
     return plaintext;
   } catch {
-    return undefined; // Node reports a wrong tag only by throwing
+    return undefined; // authentication failed; Node reports that only by throwing
   }
 }
 

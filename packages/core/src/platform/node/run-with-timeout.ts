@@ -4,14 +4,10 @@ import { readFileSync } from 'node:fs';
 import { type Context, createContext, Script } from 'node:vm';
 import { NS_PER_MS } from '../time-units.ts';
 
-/**
- * A timeout is final if the run used at least this fraction of the timeout as CPU time. Otherwise the run is
- * retried.
- */
+/** A run that times out is retried, unless it used at least this fraction of `limitMs` as CPU time. */
 const MIN_CPU_FRACTION = 1 / 2;
 /**
- * Retries stop when the timeout reaches this multiple of the limit, because code that is blocked would never reach the
- * CPU time limit.
+ * Retries stop when the timeout reaches this multiple of `limitMs`, because blocked code never uses enough CPU time.
  */
 const MAX_TIMEOUT_FACTOR = 8;
 const US_PER_MS = 1000;
@@ -23,7 +19,7 @@ let runner: { readonly script: Script; readonly context: Context } | undefined;
 export function runWithTimeout<Result>(limitMs: number, run: () => Result): { readonly result: Result } | undefined {
   runner ??= { script: new Script('run()'), context: createContext({ run: undefined }) };
   const { script, context } = runner;
-  // The timeout of `node:vm` counts the time in which the thread waits for a CPU. So a run that was kept waiting is
+  // The `node:vm` timeout is wall-clock time, which includes waiting for a CPU. So a run that got little CPU time is
   // retried with a longer timeout.
   for (let timeout = Math.ceil(limitMs); ; timeout *= 2) {
     const startMs = cpuTimeMs();

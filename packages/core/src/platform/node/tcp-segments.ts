@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Queries Linux for a TCP socket's received segment count. Node does not show segments without data. */
+/** Asks Linux how many segments a TCP socket has received. Node does not expose segments without data, such as ACKs. */
 import { NativeBlock } from './datagram/native-block.ts';
 import { nativeSockets } from './native/native-sockets.ts';
 

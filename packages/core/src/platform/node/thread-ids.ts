@@ -3,16 +3,20 @@
  * Thread ids for systems without `/proc`, where Node can't identify the operating system's threads. A driver needs
  * these ids to distinguish a busy thread of its own process from one that was terminated.
  *
- * The threads of a process share a table of the running workers that `NodeThreads` has spawned. The parent updates the
- * table, because a terminated thread can't. Other processes know nothing of these ids, and rely on heartbeats.
+ * The threads of a process share a table of the running workers that `NodeThreads` has spawned. A worker's parent
+ * updates the table, because a terminated worker can't remove its own entry. Other processes know nothing of these ids,
+ * and rely on heartbeats.
  */
 import { randomInt } from 'node:crypto';
 import { getEnvironmentData, isMainThread, setEnvironmentData, threadId, type Worker } from 'node:worker_threads';
 
 const TABLE_KEY = 'aeron.threads';
-/** The lowest id of a worker thread. It is above all process ids, so the two can't collide. */
+/** The lowest id of a worker thread. It is above all process ids, so thread ids and process ids can't collide. */
 const FIRST_ID = 2 ** 31;
-/** Index of a random id offset, which keeps ids distinct across processes. (thread id, parent id) pairs follow. */
+/**
+ * The table index of a random base for thread ids, which keeps them distinct across processes. The rest of the table
+ * holds (thread id, parent id) pairs.
+ */
 const ID_BASE_INDEX = 0;
 const MAX_THREADS = 512;
 const FREE = 0;

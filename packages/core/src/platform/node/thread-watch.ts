@@ -11,10 +11,10 @@ import { NS_PER_MS } from '../time-units.ts';
 const MIN_GC_MS = 1;
 const MAX_GC_ENTRIES = 64;
 
-/** The total time that this thread has spent in blocking syncs. Each thread has its own instance of this module. */
+/** The total time that this thread has spent in blocking file syncs. Each thread has its own copy of this variable. */
 let syncingMs = 0;
 
-/** Runs a sync that blocks this thread, and records its duration. */
+/** Runs a file sync that blocks this thread, and records its duration. */
 export function blockingSync(sync: (descriptor: number) => void, descriptor: number): void {
   const startMs = realTime.nowMs();
   try {

@@ -22,13 +22,13 @@ class NodeThread implements ThreadHandle {
 
   constructor(name: string, module: string, data: unknown, heapMiB: number | undefined) {
     this.name = name;
-    isDebugged(); // called so that the new thread inherits the result
+    isDebugged(); // caches its result, which the new thread then inherits
     const restoreHeapOption = heapMiB === undefined ? () => undefined : suspendHeapOption();
     // Pass the heap limit explicitly, because `--max-old-space-size` may be disabled while another thread starts.
     const maxOldGenerationSizeMb = heapMiB ?? heapOptionMiB();
     const resourceLimits = maxOldGenerationSizeMb === undefined ? undefined : { maxOldGenerationSizeMb };
     // `Reflect.construct` hides this call from Turbopack, which treats the argument of `new Worker` as a pattern of
-    // files to bundle, and fails on this argument.
+    // files to bundle, and fails on a computed URL.
     this.#worker = Reflect.construct(Worker, [entryUrlOf(module), { name, workerData: data, resourceLimits }]);
     trackWorker(this.#worker);
     this.#worker.once('online', restoreHeapOption).once('exit', restoreHeapOption);
@@ -79,12 +79,12 @@ class NodeThread implements ThreadHandle {
   }
 }
 
-/** Whether a message is an import report that Node sends under `node --watch`, through the same message port. */
+/** Whether a message is one that Node itself sends under `node --watch`, to report a worker's imports. */
 function isWatchReport(message: unknown): boolean {
   return typeof message === 'object' && message !== null && ('watch:import' in message || 'watch:require' in message);
 }
 
-/** One token for each thread that is starting. While the set has any token, `--max-old-space-size` is disabled. */
+/** One object for each thread that is starting. While the set is not empty, `--max-old-space-size` is disabled. */
 const suspensions = new Set<object>();
 
 /**
@@ -111,8 +111,8 @@ function suspendHeapOption(): () => void {
  * Returns the URL with which a thread starts. With `--input-type`, Node rejects a file as the first module, so the
  * thread then starts with a `data:` module that imports the file.
  *
- * The thread can't simply be started without that option. Node rejects process-wide options in an explicit list of
- * options, and reads NODE_OPTIONS anyway.
+ * Filtering `--input-type` out of `execArgv` would not work. Node rejects process-wide options in an explicit
+ * `execArgv`, and reads NODE_OPTIONS anyway.
  */
 function entryUrlOf(module: string): URL {
   const url = module.startsWith('file:') ? new URL(module) : pathToFileURL(module);
@@ -141,7 +141,7 @@ export function nodeThreadContext(): ThreadContext {
     },
     onExit: (callback) => void process.once('exit', callback),
     close: () => {
-      // In Deno, the message port has no close(). A thread exits there when its message port has no listeners.
+      // In Deno, the message port has no close(). Instead, a thread exits once its message port has no listeners.
       for (const listener of listeners) {
         port.off('message', listener);
       }

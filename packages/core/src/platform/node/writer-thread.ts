@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A thread for writes that may block, such as those to a log file. Node's thread pool can't run them: syncs to a
- * stalled data disk occupy all its threads, and the log would be silent just when it is needed.
+ * A thread for writes that may block, such as those to a log file. Node's thread pool is unsuitable: syncs to a stalled
+ * data disk can occupy all its threads, which would stop logging just when it is needed.
  */
 import { Worker } from 'node:worker_threads';
 
-/**
- * The states of the current write. Either the owner or the writer thread claims the write, with a compare-and-exchange.
- */
+/** The states of the current write. A compare-and-swap decides whether the writer thread or the caller performs it. */
 const WRITE = { NONE: 0, POSTED: 1, RUNNING: 2 } as const;
 
 /** The source is an inline string, because a bundler could not find a separate file. It imports no project code. */
@@ -40,7 +38,7 @@ export class WriterThread {
    * @throws Error if this process may not start threads.
    */
   constructor(descriptor: number, onResult: (result: WriteResult) => void, onFailure: () => void) {
-    // The worker gets an empty `execArgv` and `env`, so that the worker does not load the application's hooks.
+    // Pass an empty `execArgv` and `env`, so that the worker does not run the application's preload modules.
     const workerData = { descriptor, state: this.#state };
     this.#worker = new Worker(WORKER_SOURCE, {
       eval: true,

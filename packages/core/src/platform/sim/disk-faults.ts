@@ -4,8 +4,8 @@ import type { SeededRandom } from './seeded-random.ts';
 import { systemError } from './system-error.ts';
 
 /**
- * Kinds of calls. `create` opens a file that does not exist or creates a directory; `stat` queries the kind, length,
- * time, link count or free space; `sync` covers files, directories and mapped memory.
+ * The kinds of disk operation. `create` opens a file that does not exist or creates a directory; `stat` queries the
+ * kind, length, time, link count or free space; `sync` covers files, directories and mapped memory.
  */
 export type DiskOperation =
   | 'open'
@@ -23,11 +23,11 @@ export type DiskOperation =
 /** The access that processes have to a path. */
 export type Permission = 'none' | 'read-only' | 'read-write';
 
-/** Selects the calls that fail. Every property that is left out matches all calls. */
+/** Selects the disk operations that fail. An omitted property matches all operations. */
 export interface FaultTarget {
   readonly operation?: DiskOperation;
   readonly pathIncludes?: string;
-  /** Number of matching calls that succeed first; default 0. */
+  /** The number of matching operations that succeed before the first failure; default 0. */
   readonly after?: number;
   /** Number of calls that fail; default 1. */
   readonly count?: number;
@@ -36,7 +36,7 @@ export interface FaultTarget {
 interface Fault {
   readonly target: FaultTarget;
   readonly code: string;
-  /** For a torn write: bytes that still reach the file. */
+  /** For a torn write, the number of bytes that still reach the file. */
   readonly keptLength: number;
   successesLeft: number;
   failuresLeft: number;
@@ -56,7 +56,7 @@ export function changesDisk(operation: DiskOperation): boolean {
   return operation === 'sync' || WRITE_OPERATIONS.has(operation);
 }
 
-/** The failures of one disk, for all processes of its host. */
+/** The injected faults of one disk. They affect all processes of its host. */
 export class DiskFaults {
   /** Probability that a call fails with EIO. */
   errorRate = 0;
@@ -95,7 +95,7 @@ export class DiskFaults {
     this.readOnlyDirectory = undefined;
   }
 
-  /** Sets what processes may do at the path and below it. */
+  /** Sets the access permission for the path and everything below it. */
   permit(path: string, permission: Permission): void {
     this.#permissions.set(path, permission);
   }

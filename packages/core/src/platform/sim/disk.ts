@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The directory tree of a simulated host, shared by all its processes. After a power failure, content that was synced
- * and names whose directory was synced are still there; the rest may be lost.
+ * The directory tree of a simulated host, shared by all its processes. Synced file content and the entries of synced
+ * directories survive a power failure. The rest may be lost.
  */
 
 import type { FileMode } from '../platform.ts';
@@ -15,7 +15,7 @@ import { Volume, type VolumeOptions } from './volume.ts';
 
 const DIRECTORIES = ['/', '/dev', '/dev/shm', '/home', '/tmp', '/var'];
 const GIB = 2 ** 30;
-/** A large disk, and memory for /dev/shm. */
+/** A large persistent volume, and an in-memory volume for /dev/shm. */
 const DEFAULT_VOLUMES: readonly VolumeOptions[] = [
   { root: '/', capacity: 64 * GIB, isVolatile: false },
   { root: '/dev/shm', capacity: 16 * GIB, isVolatile: true },
@@ -44,14 +44,14 @@ export class SimulatedDisk {
     this.#random = random;
     this.#epochMs = epochMs;
     this.faults = new DiskFaults(random);
-    // Longest root first: the first match for a path is then its volume.
+    // Sort by descending root length, so that the first volume that matches a path is the one that contains it.
     this.volumes = volumes.map((each) => new Volume(each, memory)).sort((a, b) => b.root.length - a.root.length);
     for (const path of [...DIRECTORIES, ...volumes.map(({ root }) => root)]) {
       this.#nodes.set(path, 'directory');
     }
   }
 
-  /** Returns what is at the path. */
+  /** Returns the file or directory at the path, if any. */
   find(path: string): Node | undefined {
     return this.#nodes.get(path);
   }
@@ -181,7 +181,7 @@ export class SimulatedDisk {
       .sort();
   }
 
-  /** Deletes a file immediately and permanently, as a file system repair does. No fault affects this call. */
+  /** Deletes a file immediately and permanently, as `fsck` might. Injected faults do not affect this call. */
   loseFile(path: string): void {
     this.file('delete', path).unlink();
     this.#nodes.delete(path);
@@ -189,8 +189,8 @@ export class SimulatedDisk {
   }
 
   /**
-   * Sets the content of a file immediately and durably. The rest of the file up to `length` is a hole. No fault affects
-   * this call.
+   * Sets the content of a file immediately and durably. The rest of the file up to `length` is a hole. Injected faults
+   * do not affect this call.
    */
   putDurableFile(path: string, data: Uint8Array, length: number): void {
     const inode = this.#nodes.has(path) ? this.file('open', path) : this.#create(path);
@@ -203,8 +203,8 @@ export class SimulatedDisk {
   }
 
   /**
-   * Copies paths of another disk to this empty one, with their unsynced changes. A test can then cut the power of the
-   * copy, while the original continues.
+   * Copies paths of another disk to this empty one, with their unsynced changes. A test can then simulate a power
+   * failure on the copy, while the original stays in use.
    *
    * @internal
    */
@@ -373,9 +373,9 @@ function prefixOf(path: string): string {
   return path === '/' ? path : `${path}/`;
 }
 
-// Changes of file names that have not reached the simulated disk yet. A power failure can undo the creation, renaming
-// or deletion of a file. The change is safe once its directory was synced, or once the commit interval of a journalling
-// file system has passed.
+// Changes to directory entries that have not reached the simulated disk yet. A power failure can undo the creation,
+// renaming or deletion of a file. The change is safe once its directory was synced, or once the commit interval of a
+// journalling file system has passed.
 
 /** Commit interval of ext4. */
 const COMMIT_INTERVAL_MS = 5000;

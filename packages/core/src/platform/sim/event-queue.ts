@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Virtual time: runs callbacks in the order of their times; those with the same time, in the order in which they were
- * added.
- */
+/** Implements virtual time. Callbacks run in time order, and callbacks with the same time run in insertion order. */
 
 /** A scheduled event, which is also the handle for `cancel`. Cancelling clears its `callback`. */
 export interface SimulatedEvent {

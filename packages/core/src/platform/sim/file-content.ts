@@ -19,7 +19,7 @@ export interface PinnedRange {
   readonly release: () => void;
 }
 
-/** The bytes of a simulated file. Disk space, durability and names are handled elsewhere. */
+/** The bytes of a simulated file. Other classes handle disk space, durability and directory entries. */
 export class FileContent {
   #extents: Extent[] = [];
   #length = 0;
@@ -53,7 +53,7 @@ export class FileContent {
     return undefined;
   }
 
-  /** Extends the file if needed, with zeros. */
+  /** Writes the bytes. If `position` is beyond the end of the file, the gap reads as zeros. */
   write(position: number, source: Uint8Array): void {
     const end = position + source.length;
     this.#length = Math.max(this.#length, end);
@@ -72,7 +72,7 @@ export class FileContent {
   }
 
   /**
-   * Pins a range inside of the file.
+   * Pins a range of the file for a memory mapping, so that its ArrayBuffer is not replaced.
    *
    * @returns undefined if the range crosses the border of a pinned extent, because ArrayBuffers can't overlap.
    */

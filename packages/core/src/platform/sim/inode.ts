@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A simulated file without its name: the content, which part of it has reached the disk, and the disk space it takes.
- * In a power failure each sector that was not synced is kept or lost independently.
+ * A simulated inode. It tracks a file's content, which part of that content is durable, and the disk space used. In a
+ * power failure, each sector that was not synced is kept or lost independently.
  */
 
 import { FileContent, type PinnedRange } from './file-content.ts';
@@ -43,7 +43,7 @@ export class Inode {
   readonly #writableRanges = new Set<{ readonly offset: number; readonly length: number }>();
   #references = 0;
   #startedSyncCount = 0;
-  /** Number of the latest sync that has completed. */
+  /** The sequence number of the latest sync that has completed. */
   #completedSync = 0;
   #lockHolder: object | undefined;
   #durableLength = 0;
@@ -56,12 +56,12 @@ export class Inode {
   readonly #droppedSectors = new Map<number, Sector>();
   /** Sectors that the device can't read. */
   readonly #badSectors = new Set<number>();
-  /** One flag per sector: 1 if it was written. Other sectors are holes, unless they are reserved and cached. */
+  /** One flag per sector: 1 if it was written. Other sectors are holes, unless they are preallocated and cached. */
   #writtenSectors = new Uint8Array(0);
   #reservedLength = 0;
   /**
-   * The end of the reserved space that reads have brought into the page cache. As on ext4, that space counts as data,
-   * not as a hole.
+   * The end of the preallocated range that reads have brought into the page cache. As on ext4, that range counts as
+   * data, not as a hole.
    */
   #cachedEnd = 0;
 
@@ -229,7 +229,7 @@ export class Inode {
     }
   }
 
-  /** Sets the used disk space. */
+  /** Sets the disk space that the file uses, in bytes. */
   allocate(length: number): void {
     this.volume.used += length - this.allocated;
     this.allocated = length;
@@ -242,7 +242,7 @@ export class Inode {
     const sectors = [...this.#durableSectors.keys()].map((sector) => [sector, this.#readSector(sector)] as const);
     return () => {
       if (this.#completedSync > number) {
-        return; // a later sync has completed and covered more
+        return; // a later sync has already completed, and it covered newer data
       }
       this.#completedSync = number;
       this.#durableLength = length;
@@ -282,7 +282,7 @@ export class Inode {
     }
   }
 
-  /** Inverts bits of one byte, in memory and on the disk. */
+  /** Inverts the bits in `mask` of one byte, both in memory and on the disk. */
   flip(position: number, mask: number): void {
     const sector = Math.floor(position / SECTOR_LENGTH);
     const flipped = ({ bytes }: Sector): Uint8Array =>
@@ -296,17 +296,14 @@ export class Inode {
     }
   }
 
-  /** The content without the hole at its end. */
+  /** Returns the content, without any trailing hole. */
   readData(): Uint8Array {
     const bytes = new Uint8Array(Math.min(this.length, (this.#writtenSectors.lastIndexOf(1) + 1) * SECTOR_LENGTH));
     this.content.read(0, bytes, 0, bytes.length);
     return bytes;
   }
 
-  /**
-   * Copies an unreferenced file's content to new memory, so that stale mappings of an exited process can't change the
-   * file.
-   */
+  /** Moves an unreferenced file's content to new memory, so that a dead process's stale mappings can't change it. */
   detach(): void {
     if (this.#references === 0) {
       const content = new FileContent();

@@ -8,8 +8,8 @@ const SLAB_LENGTH = 32 * 1024;
 /** V8 keeps typed arrays of up to this many bytes in its own heap, where they are cheap to allocate. */
 const MAX_HEAP_ARRAY_LENGTH = 64;
 /**
- * The largest array that is reused. Larger files stay mostly untouched, so clearing their memory would cost more than
- * getting new pages.
+ * The length of the largest array that is reused. Larger files stay mostly untouched, so zeroing their memory would
+ * cost more than getting new pages.
  */
 const MAX_POOLED_LENGTH = 16 * 1024 * 1024;
 const MAX_POOL_LENGTH = 512 * 1024 * 1024;
@@ -17,7 +17,7 @@ const MAX_POOL_LENGTH = 512 * 1024 * 1024;
 let slab = new ArrayBuffer(0);
 let slabOffset = 0;
 
-/** Copies bytes. Short copies share an ArrayBuffer. */
+/** Copies bytes. Medium-sized copies are placed in a shared ArrayBuffer, which saves allocations. */
 export function pooledCopy(source: Uint8Array, offset: number, length: number): Uint8Array {
   const copy = length <= MAX_HEAP_ARRAY_LENGTH || length > SLAB_LENGTH / 4 ? new Uint8Array(length) : fromSlab(length);
   copy.set(source.subarray(offset, offset + length));
@@ -58,8 +58,7 @@ export class MemoryPool {
   /** Returns all arrays to the pool. The simulated worlds that used them must not run again. */
   reclaim(): void {
     if (this.#length + MAX_POOLED_LENGTH > MAX_POOL_LENGTH) {
-      // The pool is almost full, perhaps with arrays of lengths that are no longer needed, so its free arrays are
-      // dropped.
+      // The pool is almost full, so drop its free arrays. Their lengths may no longer be needed.
       this.#free.clear();
       this.#length = this.#taken.reduce((sum, { length }) => sum + length, 0);
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The behavior of a simulated network. Plain data, which can be changed at any time. */
 
-/** One direction between two addresses. */
+/** The loss, delay and bandwidth of the link from one address to another, in that direction only. */
 export interface LinkModel {
   /** Probability that a datagram is lost. */
   readonly lossRate: number;
@@ -14,7 +14,7 @@ export interface LinkModel {
   readonly reorderRate: number;
   readonly reorderNs: number;
   readonly delayNs: number;
-  /** Maximum additional delay, which is random. */
+  /** The maximum random delay that is added to `delayNs`. */
   readonly jitterNs: number;
   /** Bits per second; 0 for no limit. */
   readonly bandwidth: number;
@@ -22,7 +22,7 @@ export interface LinkModel {
   readonly queueLength: number;
 }
 
-/** Default between hosts: 50 us, no losses. */
+/** The default link model between hosts: a delay of 50 µs and no losses. */
 export const DEFAULT_LINK: LinkModel = {
   lossRate: 0,
   duplicateRate: 0,
@@ -34,7 +34,7 @@ export const DEFAULT_LINK: LinkModel = {
   queueLength: 1024 * 1024,
 };
 
-/** Default between sockets of the same host. */
+/** The default link model between sockets of the same host. */
 export const DEFAULT_LOOPBACK: LinkModel = { ...DEFAULT_LINK, delayNs: 10_000 };
 
 /** A datagram in the network. */
@@ -52,14 +52,14 @@ export interface DatagramInFlight {
 export interface NetworkCounts {
   sent: number;
   delivered: number;
-  /** Lost by `lossRate`, a full queue of a link, or an interceptor. */
+  /** The datagrams dropped by `lossRate`, by a full link queue, or by an interceptor. */
   lost: number;
   duplicated: number;
   reordered: number;
   partitioned: number;
-  /** No host has the address, or no socket is bound to the port. */
+  /** The datagrams whose target address belongs to no host, or whose target port has no socket. */
   unreachable: number;
-  /** The receive buffer of the socket was full. */
+  /** The datagrams dropped because the socket's receive buffer was full. */
   overflowed: number;
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The network between simulated hosts. It carries datagrams in virtual time over links that lose, delay, duplicate and
- * reorder them, and has partitions.
+ * reorder them. The network can also be partitioned.
  */
 
 import { isLoopback } from '@aeron/base/internal';
@@ -22,7 +22,7 @@ import type { SimulatedHost } from './simulated-host.ts';
 import type { RouterEndpoint, SimulatedRouter } from './simulated-router.ts';
 import type { SimulatedSocket } from './simulated-socket.ts';
 
-/** Called for each datagram, once per receiving host. `drop` counts as lost. */
+/** Called for each datagram, once per receiving host. If it returns `drop`, the datagram counts as lost. */
 export type Interceptor = (datagram: DatagramInFlight) => 'pass' | 'drop';
 
 /** The network of a simulated world. Changes of links and partitions apply to datagrams that are sent afterwards. */
@@ -44,7 +44,7 @@ export class SimulatedNetwork {
    * The `maxBatchSize` of all sockets. A value above 1 tests drivers that send and receive several datagrams at once.
    */
   maxBatchSize = 1;
-  /** Value of `burstLength` for sockets. */
+  /** The `burstLength` of all sockets. */
   burstLength = UNBOUNDED_BURST;
   /**
    * Whether a socket on the wildcard address also receives from groups that other sockets of its host have joined, as
@@ -104,15 +104,15 @@ export class SimulatedNetwork {
     this.#applyModels();
   }
 
-  /** Undoes each `setLink`. */
+  /** Undoes all calls of `setLink`. */
   resetLinks(): void {
     this.#models.clear();
     this.#applyModels();
   }
 
   /**
-   * Partitions both directions between each address of `a` and each of `b`. Datagrams that are already in the network
-   * still arrive.
+   * Blocks traffic in both directions between the addresses in `a` and those in `b`. Datagrams that are already in the
+   * network still arrive.
    */
   partition(a: string | readonly string[], b: string | readonly string[]): void {
     for (const from of [a].flat()) {
@@ -127,7 +127,7 @@ export class SimulatedNetwork {
     this.#partitions.add(linkKey(from, to));
   }
 
-  /** Ends the partition between the two addresses; default: all partitions. */
+  /** Ends the partition between the two addresses. Without arguments, ends all partitions. */
   heal(a?: string, b?: string): void {
     for (const key of [...this.#partitions]) {
       if (
@@ -181,7 +181,7 @@ export class SimulatedNetwork {
     return content.length;
   }
 
-  /** Delivers a datagram that no socket sent, as an attacker can. It arrives immediately. */
+  /** Delivers a forged datagram immediately, without a sending socket, as an attacker could. */
   inject(datagram: Omit<DatagramInFlight, 'targetHost'>): void {
     const host = this.#hosts.get(datagram.targetAddress);
     const receivers = host && this.sockets.unicastReceiver(host, { ...datagram, targetHost: host.name });
@@ -308,7 +308,7 @@ function addressOfSameFamily(host: SimulatedHost, datagram: DatagramInFlight): s
   return host.addresses.find((address) => address.includes(':') === isIPv6) ?? '';
 }
 
-/** Returns the source address that the receiver sees: the bound address, or that of the route to the target. */
+/** Returns a datagram's source address: the socket's bound address, or else the host's address towards the target. */
 function sourceFor(socket: SimulatedSocket, target: SocketAddress): string {
   if (!socket.isOnWildcard) {
     return socket.options.bind.address;
@@ -324,11 +324,12 @@ function sourceFor(socket: SimulatedSocket, target: SocketAddress): string {
   return socket.host.addresses.find((address) => address.includes(':') === isIPv6) ?? '';
 }
 
-// One direction of the link between two addresses. It decides whether each datagram arrives, and when and how often.
-
 const BITS_PER_BYTE = 8;
 
-/** One direction of a link. It has its own random generator, so that other traffic does not change its decisions. */
+/**
+ * One direction of a link. It decides whether, when and how often each datagram arrives. It has its own random
+ * generator, so that other traffic does not change those decisions.
+ */
 class NetworkLink {
   model: LinkModel;
   readonly #random: SeededRandom;
@@ -395,11 +396,9 @@ class NetworkLink {
   }
 }
 
-// The bound sockets of a simulated world, and which of them receives a datagram.
-
 const EPHEMERAL_PORT_MIN = 32768;
 
-/** Sockets by host and port. */
+/** The bound sockets of a simulated world, by host and port. It decides which of them receives a datagram. */
 class SocketTable {
   readonly #sockets = new Map<SimulatedHost, Map<number, SimulatedSocket[]>>();
   readonly #nextPorts = new Map<SimulatedHost, number>();
@@ -431,7 +430,7 @@ class SocketTable {
 
   /**
    * Returns the socket that receives a unicast datagram, as a list of at most one. A socket that is connected to the
-   * sender comes first, then a socket bound to the exact address, then a socket on the wildcard address. Among equal
+   * sender is preferred, then a socket bound to the exact address, then a socket on the wildcard address. Among equal
    * sockets, the newest wins.
    */
   unicastReceiver(host: SimulatedHost, datagram: DatagramInFlight): readonly SimulatedSocket[] {
@@ -521,7 +520,7 @@ function rankOf(socket: SimulatedSocket): number {
   return 1 + (socket.isOnWildcard ? 0 : 1) + (socket.peer === undefined ? 0 : 2);
 }
 
-/** Whether a datagram from `source` arrived at the interface with this address of the host. */
+/** Whether a datagram from `source` arrives at the host's interface that has `interfaceAddress`. */
 function reaches(host: SimulatedHost, source: string, interfaceAddress: string): boolean {
   if (isWildcard(interfaceAddress) || interfaceAddress === '') {
     return true;

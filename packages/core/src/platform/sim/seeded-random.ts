@@ -30,7 +30,7 @@ export class SeededRandom {
     this.#d = next() | 1; // the state must not be all zeros
   }
 
-  /** Returns an int32 from its whole range. */
+  /** Returns a random signed 32-bit integer. */
   nextInt32(): number {
     const product = Math.imul(this.#b, 5);
     const result = Math.imul((product << 7) | (product >>> 25), 9);
@@ -51,7 +51,7 @@ export class SeededRandom {
     return (high * 67108864 + low) / 9007199254740992;
   }
 
-  /** Returns an integer from 0 to below `bound`, which is 1 to 2^53. */
+  /** Returns an integer that is at least 0 and less than `bound`. `bound` must be between 1 and 2^53. */
   nextInt(bound: number): number {
     return Math.floor(this.nextFloat() * bound);
   }
@@ -61,7 +61,7 @@ export class SeededRandom {
     return low + this.nextInt(high - low + 1);
   }
 
-  /** Returns true with this probability. Draws no number for 0 and 1. */
+  /** Returns true with this probability. A probability of 0 or 1 does not advance the generator. */
   chance(probability: number): boolean {
     if (probability <= 0) {
       return false;

@@ -8,7 +8,7 @@ import { encrypt } from '../node/portable-aead.ts';
 import type { Aead } from '../platform.ts';
 import type { SeededRandom } from './seeded-random.ts';
 
-/** Detects a nonce that is used twice with one key, by checking that the counter of each key always increases. */
+/** Detects a nonce that is used twice with one key, by checking that each key's nonce counter always increases. */
 export class UsedNonces {
   usedCount = 0;
   /** The number of reused nonces. `use` also throws on each reuse, but an agent may catch that error. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The name service of a simulated world: a table with latency and failures. */
+/** The DNS of a simulated world: a table of names, with configurable latency and failures. */
 import type { NameLookup } from '../platform.ts';
 import type { EventQueue } from './event-queue.ts';
 import { systemError } from './system-error.ts';
@@ -10,7 +10,7 @@ class SimulatedLookup implements NameLookup {
   error: Error | undefined = undefined;
 }
 
-/** Shared by all hosts of a world. Knows `localhost` and the names of the hosts. */
+/** The DNS that all hosts of a simulated world share. It resolves `localhost` and the names of the hosts. */
 export class SimulatedDns {
   /** Duration of a lookup. */
   latencyNs = 1_000_000;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The files API of a simulated process, over the disk of its host. */
+/** Implements `Files` for a simulated process, on the simulated disk of its host. */
 import { toError } from '@aeron/base/internal';
 import { type MemoryLimit, memoryLimitOf, usableBytesOf } from '../memory-limit.ts';
 import type { FileMode, FileSync, Files, OpenFile, PathKind, Scheduler } from '../platform.ts';
@@ -276,7 +276,7 @@ class SimulatedOpenFile implements OpenFile {
   }
 
   syncData(): void {
-    this.sync(); // the disk keeps no metadata apart from the length
+    this.sync(); // the same as a full sync, because the simulated disk stores no metadata except the length
   }
 
   sync(): void {

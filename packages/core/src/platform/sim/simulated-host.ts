@@ -12,11 +12,11 @@ export interface SimulatedHostDependencies {
   readonly interfaces: readonly NetworkInterface[];
   readonly nowNs: () => number;
   readonly epochMs: () => number;
-  /** How far the wall clock of the host is ahead, ms. */
+  /** `skewMs` is how far the host's wall clock is ahead of the simulation's time. */
   readonly clock: { skewMs: number };
 }
 
-/** Created by `SimulatedWorld.host`. */
+/** A simulated machine. Create one with `SimulatedWorld.host`. */
 export class SimulatedHost {
   readonly name: string;
   readonly disk: SimulatedDisk;
@@ -24,7 +24,7 @@ export class SimulatedHost {
   receivedCount = 0;
   /** Wall clock of this host, epoch ms. */
   readonly epochMs: () => number;
-  /** The wake pipes of this host, by path. `onWake` is set while a wake pipe is claimed. */
+  /** The wake pipes of this host, by path. `onWake` is set while a thread listens on the pipe. */
   readonly wakePipes = new Map<string, { onWake: (() => void) | undefined }>();
   readonly #nowNs: () => number;
   readonly #clock: { skewMs: number };
@@ -52,12 +52,12 @@ export class SimulatedHost {
     this.#addresses = interfaces.filter(({ isLoopback }) => !isLoopback).map(({ address }) => address);
   }
 
-  /** Numeric addresses without loopback. */
+  /** The host's IP addresses, excluding loopback addresses. */
   get addresses(): readonly string[] {
     return this.#addresses;
   }
 
-  /** Increases with each power failure. */
+  /** How often the host has booted. Each power failure increments it. */
   get bootCount(): number {
     return this.#bootCount;
   }
@@ -99,8 +99,8 @@ export class SimulatedProcess {
   /** Called in each blocking sync. Such a sync takes no virtual time, unless this function advances the time. */
   onBlockingSync: (() => void) | undefined;
   /**
-   * The simulation time at which the current blocking call ends. In reality such a call returns immediately. To
-   * simulate the delay, the process's clocks report this time until virtual time reaches it.
+   * The simulation time at which the current blocking call ends. The call actually returns immediately. To simulate the
+   * delay, the process's clocks report this time until the simulation time catches up.
    */
   blockedUntilNs = 0;
   #isAlive = true;
@@ -154,7 +154,9 @@ export class SimulatedProcess {
     this.end();
   }
 
-  /** Like kill -9: releases open files, mappings, sockets and timers. Files stay as they were. */
+  /**
+   * Terminates the process like kill -9. Releases its open files, mappings, sockets and timers, but changes no file.
+   */
   end(): void {
     if (this.#isAlive) {
       this.#isAlive = false;

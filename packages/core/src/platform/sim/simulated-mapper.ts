@@ -13,7 +13,7 @@ import { systemError } from './system-error.ts';
 /** Length of a memory page in bytes. */
 export const SIMULATED_PAGE_SIZE = 4096;
 
-/** Mappings exist until they are unmapped or their process exits. */
+/** Maps simulated files into memory. A mapping exists until it is unmapped or its process exits. */
 export class SimulatedMapper implements FileMapper {
   readonly name = 'sim';
   readonly #process: SimulatedProcess;

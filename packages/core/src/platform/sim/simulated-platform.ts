@@ -40,7 +40,7 @@ export interface SharedDependencies {
   readonly names: SimulatedDns;
   readonly nonces: UsedNonces;
   readonly threadFunctions: ReadonlyMap<string, SimulatedThreadFunction>;
-  /** Creates the Lag of an agent. Undefined in a world whose agents run in a fixed order. */
+  /** Creates the `Lag` that randomly delays an agent. Undefined in a world whose agents run in a fixed order. */
   readonly newLag: (() => Lag) | undefined;
   readonly socketBuffers: BufferBounds;
   /** Virtual duration of one event loop iteration, and of opening a socket. */
@@ -58,7 +58,7 @@ export interface SimulatedProcessOptions {
   readonly minTimerMs?: () => number;
 }
 
-/** Created by `SimulatedWorld.platform`. */
+/** Implements `Platform` for one simulated process. Create one with `SimulatedWorld.platform`. */
 export class SimulatedPlatform implements Platform {
   readonly process: SimulatedProcess;
   readonly clock: Clock;

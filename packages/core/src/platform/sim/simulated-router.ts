@@ -20,9 +20,9 @@ export interface RouterModel {
    * translate addresses.
    */
   readonly address?: string | undefined;
-  /** The inside sockets that accept unsolicited outside traffic, keyed by their port at the router's address. */
+  /** Port forwarding: the inside sockets that accept unsolicited outside traffic, by their port on the router. */
   readonly published?: ReadonlyMap<number, RouterEndpoint>;
-  /** A flow expires when the inside socket has sent nothing on that flow for this time; default 30 s, as on Linux. */
+  /** A flow (a NAT mapping) expires after this long without outbound traffic; default 30 s, as on Linux. */
   readonly timeoutNs?: number;
 }
 
@@ -49,7 +49,7 @@ export class SimulatedRouter {
     this.#address = model.address;
   }
 
-  /** Drops all flows, so that each gets another port. @param address a new outside address. */
+  /** Drops all NAT mappings, so that each flow gets a new port. @param address a new outside address. */
   restart(address = this.#address): void {
     this.#address = address;
     this.#byInner.clear();

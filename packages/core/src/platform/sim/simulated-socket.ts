@@ -26,7 +26,7 @@ interface Received {
   readonly sourcePort: number;
 }
 
-/** Lengths of socket buffers in bytes. */
+/** The default and the maximum length of a socket buffer, in bytes. */
 export interface BufferBounds {
   readonly defaultLength: number;
   readonly lengthMax: number;
@@ -47,14 +47,14 @@ export class SimulatedSocket implements DatagramSocket {
   readonly options: DatagramOptions;
   readonly receiveBufferLength: number;
   readonly sendBufferLength: number;
-  // Always 0: drops at a full receive buffer simulate the kernel's drops, which this count excludes.
+  // Always 0. A datagram that finds the receive buffer full counts as dropped by the kernel, not by this socket.
   readonly droppedCount = 0;
   state: DatagramSocket['state'] = 'opening';
   error: Error | undefined = undefined;
   localAddress: SocketAddress | undefined = undefined;
   readonly isReconnecting = false; // `reconnect` completes before it returns
   reconnectError: Error | undefined = undefined;
-  /** The connected address. */
+  /** The address that the socket is connected to, if any. */
   peer: SocketAddress | undefined = undefined;
   readonly #network: SocketNetwork;
   readonly #waiting: Received[] = [];
@@ -168,7 +168,7 @@ export class SimulatedSocket implements DatagramSocket {
     this.#release();
   }
 
-  /** Delivers a datagram. @returns false if the receive buffer is full. */
+  /** Adds an arriving datagram to the receive buffer. @returns false if the buffer is full. */
   accept(content: Uint8Array, sourceAddress: string, sourcePort: number): boolean {
     if (this.#waitingLength + content.length > this.receiveBufferLength) {
       return false;

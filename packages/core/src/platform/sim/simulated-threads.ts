@@ -3,9 +3,9 @@
  * Threads of a simulated process. A registered function replaces the module of a thread, and runs in the calling
  * thread. Messages are copied, as between real threads, and delivered in virtual time.
  *
- * The agents of driver, archive and cluster all run in one thread here. `SimulatedLag` lets each agent fall behind the
- * other agents, as if it had its own thread. These lags are the only way in which a simulation varies the order of
- * agents (docs/internals/testing.md#simulation).
+ * The agents of driver, archive and cluster all run in one thread here. `SimulatedLag` pauses each agent at random, as
+ * if its own thread were preempted. These pauses are the only way in which a simulation varies the order of agents
+ * (docs/internals/testing.md#simulation).
  */
 
 import type { Clock, Lag, Scheduler, ThreadContext, ThreadHandle, Threads } from '../platform.ts';
@@ -13,7 +13,7 @@ import { NS_PER_MS } from '../time-units.ts';
 import type { SeededRandom } from './seeded-random.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
 
-/** The probability that an agent is preempted, each time it is about to run a stage that has work. */
+/** The probability that an agent is preempted just before a stage of its duty cycle that has work to do. */
 const LAG_RATE = 0.08;
 /**
  * The probability that a simulated preemption lasts several duty cycles. A preemption that lasts a single cycle swaps
@@ -36,7 +36,7 @@ export interface SimulatedThreadContext extends ThreadContext {
   fail(error: Error): void;
 }
 
-/** Starts the work of a thread, which runs on the scheduler of the simulated process. */
+/** The entry point of a simulated thread. It runs on the scheduler of the simulated process. */
 export type SimulatedThreadFunction = (context: SimulatedThreadContext) => void;
 
 type Listener = (message: unknown) => void;
@@ -135,8 +135,8 @@ class SimulatedThread implements ThreadHandle {
 }
 
 /**
- * Simulates preemption: decides from the seed where an agent is paused, and for how many duty cycles. The agent runs at
- * least one stage between two pauses.
+ * Simulates preemption. The seed decides where an agent is paused, and for how many duty cycles. Between two pauses,
+ * the agent runs at least one stage of its duty cycle.
  */
 export class SimulatedLag implements Lag {
   readonly #random: SeededRandom;
@@ -166,7 +166,7 @@ export class SimulatedLag implements Lag {
 export class SimulatedThreads implements Threads {
   /** False, as on a main thread, because all agents of a world share one thread. */
   readonly mayBlock = false;
-  /** The total duration of all parks. `parkCount` is their number. Parking does not move virtual time. */
+  /** The total duration of all `park` calls, and their number. Parking does not advance virtual time. */
   parkedNs = 0;
   parkCount = 0;
   readonly newLag: (() => Lag) | undefined;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The wake pipes of a simulated process. A wake-up takes one iteration of the sleeper's event loop. */
+/** The wake pipes of a simulated process. A wake-up arrives in the next event loop iteration of the sleeping thread. */
 import type { Scheduler, WakePipe, WakePipes, WakePipeWriter } from '../platform.ts';
 import { canonicalPath } from './sim-path.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
 
 export class SimulatedWakePipes implements WakePipes {
   /**
-   * The interval of the fallback check for work. Infinity disables the check, so that nothing makes up for a lost
-   * wake-up. Set the interval before the process first sleeps.
+   * How often a sleeping thread checks for work without being woken. Infinity disables the check, so that it can't hide
+   * a lost wake-up. Set the interval before the process first sleeps.
    */
   fallbackIntervalMs = 1000;
   /** How many times this process has written to a wake pipe. A real process would make a system call each time. */

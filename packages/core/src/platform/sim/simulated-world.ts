@@ -5,7 +5,7 @@
  * failure can be reproduced.
  *
  * Time moves only in `step` and `runUntil`. Tests either call the `doWork` of agents between steps, or use runners on
- * the simulated schedulers. In both cases the seed lets agents fall behind each other: see `SimulatedLag`.
+ * the simulated schedulers. In both cases, agents are preempted at random: see `SimulatedLag`.
  */
 
 import type { NetworkInterface } from '../platform.ts';
@@ -29,7 +29,7 @@ const DEFAULT_LOOP_ITERATION_NS = 1_000;
 
 /** Options of the world. */
 export interface SimulatedWorldOptions {
-  /** Wall clock at the start, epoch ms. */
+  /** The wall-clock time at the start of the simulation, in Unix epoch ms. */
   readonly epochMs?: number;
   readonly socketBuffers?: BufferBounds;
   /** Virtual duration of one event loop iteration. */
@@ -45,10 +45,10 @@ export interface SimulatedWorldOptions {
 
 /** Options of a host. */
 export interface SimulatedHostOptions {
-  /** Numeric addresses in addition to loopback; default: one IPv4 and one IPv6 address. */
+  /** The host's IP addresses, besides loopback; default: one IPv4 and one IPv6 address. */
   readonly addresses?: readonly string[];
   readonly volumes?: readonly VolumeOptions[];
-  /** How far the wall clock of this host is ahead. */
+  /** How far this host's wall clock is ahead of the world's. */
   readonly clockSkewMs?: number;
 }
 
@@ -77,8 +77,8 @@ export class SimulatedWorld {
     this.#startEpochMs = options.epochMs ?? DEFAULT_EPOCH_MS;
     this.network = new SimulatedNetwork(this.#events, this.#platformRandom.fork());
     this.names = new SimulatedDns(this.#events);
-    // The simulated lags of agents have their own random generator, so that turning them off with `hasFixedOrder`
-    // changes no other random decision.
+    // Preemption has its own random generator, so that disabling it with `hasFixedOrder` changes no other random
+    // decision.
     const lagRandom = new SeededRandom(-seed - 1);
     const clock = { nanoTime: () => this.#events.nowNs };
     this.#shared = {
@@ -109,7 +109,7 @@ export class SimulatedWorld {
     return new SimulatedPlatform(started, this.#shared, this.#platformRandom.fork(), options);
   }
 
-  /** Registers the function that replaces a module given to `threads.spawn`. */
+  /** Registers the function that runs instead of `module` when `threads.spawn` is called with that module. */
   registerThread(module: string, run: SimulatedThreadFunction): void {
     this.#threadFunctions.set(module, run);
   }
@@ -139,7 +139,7 @@ export class SimulatedWorld {
   /**
    * Moves time forward until the condition is true.
    *
-   * @returns false if the condition did not become true before the limit.
+   * @returns false if the condition did not become true within `limitNs`.
    */
   runUntil(condition: () => boolean, limitNs: number, stepNs = NS_PER_MS): boolean {
     for (const endNs = this.nowNs + limitNs; !condition(); this.step(stepNs)) {

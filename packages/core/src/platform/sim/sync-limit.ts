@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Fails a duty cycle that performs too many blocking syncs. Agents share threads, so on a slow disk such a cycle would
- * block other agents for longer than their timeouts. See docs/internals/testing.md#simulation.
+ * Fails a duty cycle that performs too many blocking disk syncs (fsync). Agents share threads, so on a slow disk such a
+ * cycle would block other agents for longer than their timeouts. See docs/internals/testing.md#simulation.
  */
 
 const MAX_SYNC_COUNT = 2;
@@ -26,7 +26,8 @@ export function outsideDutyCycle<Result>(act: () => Result): Result {
 }
 
 /**
- * Runs one duty cycle of an agent. The cycle in which the agent closes is exempt, because closing stores everything.
+ * Runs one duty cycle of an agent. The sync limit does not apply to the cycle in which the agent closes, because
+ * closing flushes everything.
  *
  * @returns the work count.
  * @throws Error if the cycle has blocked for more than two syncs.
@@ -42,7 +43,7 @@ export function invokeWithSyncLimit(invoker: { invoke(): number; readonly isClos
     syncs = outer;
   }
   if (cycleSyncs.length > MAX_SYNC_COUNT && invoker.isClosed !== true) {
-    throw new Error(`one duty cycle waited for more than ${MAX_SYNC_COUNT} syncs, for these paths: ${cycleSyncs}`);
+    throw new Error(`one duty cycle blocked on more than ${MAX_SYNC_COUNT} syncs, for these paths: ${cycleSyncs}`);
   }
   return workCount;
 }

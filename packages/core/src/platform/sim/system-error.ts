@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Errors like those of the operating system, with its codes. */
+/** Simulated operating system errors, with the real error codes. */
 
 const TEXTS: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',
@@ -19,13 +19,13 @@ const TEXTS: Readonly<Record<string, string>> = {
   EXDEV: 'cross-device link not permitted',
 };
 
-/** Properties that callers of the platform can use. */
+/** The properties of a system error that callers of the platform can rely on. */
 export interface SystemError extends Error {
   readonly code: string;
   readonly syscall: string;
 }
 
-/** Creates an error like those of Node's system calls. @param about the path or address in the message. */
+/** Creates an error like those of Node's system calls. */
 export function systemError(code: string, syscall: string, about: string): SystemError {
   const error = new Error(`${code}: ${TEXTS[code] ?? 'simulated failure'}, ${syscall} '${about}'`);
   return Object.assign(error, { code, syscall });

@@ -3,7 +3,7 @@
 import type { CgroupMemory } from '../memory-limit.ts';
 import type { MemoryPool } from './memory.ts';
 
-/** One file system. */
+/** The options of one simulated file system. */
 export interface VolumeOptions {
   /** Mount point. */
   readonly root: string;
@@ -21,7 +21,7 @@ export class Volume {
   capacity: number;
   /** The used space in bytes. */
   used = 0;
-  /** The memory limit of the container, if the files count against one. */
+  /** The container's memory limit, if this volume's files count against it, as those in /dev/shm do. */
   memoryLimitBytes: number | undefined;
   readonly memory: MemoryPool | undefined;
 
@@ -32,7 +32,9 @@ export class Volume {
     this.isVolatile = options.isVolatile;
   }
 
-  /** The simulated cgroup usage. It excludes sparse logs, because stores to mapped memory aren't tracked. @internal */
+  /**
+   * The simulated cgroup memory usage. It excludes sparse log buffers, as writes to mappings aren't tracked. @internal
+   */
   get cgroup(): CgroupMemory | undefined {
     const limitBytes = this.memoryLimitBytes;
     return limitBytes === undefined ? undefined : { limitBytes, sharedBytes: this.used, processBytes: 0 };

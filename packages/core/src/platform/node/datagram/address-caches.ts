@@ -11,9 +11,9 @@ import { NativeBlock } from './native-block.ts';
 import { ADDRESS_TEXT_LENGTH, type SockaddrCodec } from './sockaddr-codec.ts';
 
 // Converts the source addresses of datagrams to strings. There are only a few distinct addresses, so each string is
-// created once and cached. Address records are compared word by word, and only an unknown address is decoded.
+// created once and cached. The sockaddr records are compared as 32-bit words, and only an unknown address is decoded.
 
-/** The maximum number of cached address strings. A cache that would exceed it is cleared. */
+/** The maximum number of cached address strings per address family. A full cache is cleared. */
 const MAX_CACHED_SOURCES = 4096;
 const IPV6_WORDS = [2, 3, 4, 5, 6] as const; // 32-bit words of a sockaddr_in6 that hold the address and the scope id
 const [WORD_2, WORD_3, WORD_4, WORD_5, WORD_6] = IPV6_WORDS;
@@ -39,7 +39,7 @@ export class SourceAddressCache {
     this.#lastIPv4Text = '0.0.0.0';
   }
 
-  /** Returns the address in the record at `offset`. */
+  /** Returns the IP address in the sockaddr record at `offset`, as a string. */
   textOf(block: NativeBlock, offset: number): string {
     if (block.getUint16(offset + Sockaddr.FAMILY) !== AF_INET) {
       return this.#formatIPv6(block, offset);
@@ -92,7 +92,7 @@ export class SourceAddressCache {
 }
 
 // Caches the sockaddr records of target addresses. Callers pass the same address objects repeatedly, so each one is
-// encoded once and found by its identity.
+// encoded once and looked up by object identity.
 
 /** Maximum number of cached target addresses. When the cache is full, the oldest entry is evicted. */
 const MAX_CACHED_TARGETS = 4096;

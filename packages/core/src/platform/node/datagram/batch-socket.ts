@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A datagram socket over system calls. It needs no event loop: received datagrams wait in the kernel until `poll`, and
- * sent datagrams have left when the call returns, so the caller's memory is not used afterwards.
+ * A datagram socket that makes system calls directly. It needs no event loop. Received datagrams wait in the kernel
+ * until `poll`. Sent datagrams are copied to the kernel before the call returns, so the caller can reuse its buffer.
  *
  * @hot
  * @source aeron-driver/UdpChannelTransport
@@ -34,8 +34,8 @@ export interface BatchDependencies {
   readonly sendBatch: SendBatch;
   readonly readiness: SocketSelector;
   /**
-   * The maximum length of each datagram when the kernel splits one message into several datagrams. 0 if the kernel
-   * can't split messages.
+   * The maximum datagram length for UDP segmentation offload, in which the kernel splits one buffer into several
+   * datagrams. 0 if the kernel does not support that.
    */
   readonly segmentLengthMax: number;
   readonly isCoalescing: boolean;
@@ -48,15 +48,12 @@ const MAX_BATCH_SIZE = 64;
  * overflow the receive buffer, even within the receiver window.
  *
  * A datagram takes more buffer space than its length: 2,304 bytes for a datagram of 1,408 bytes, and 16,640 bytes for 8
- * KiB. The kernel also delays the release of a quarter of that space. So a buffer of 128 KiB, which Linux doubles, is
- * only sure to hold 85 datagrams of 1,408 bytes.
+ * KiB. The kernel also delays the release of a quarter of that space. So a buffer of 128 KiB, which Linux doubles, may
+ * hold as few as 85 datagrams of 1,408 bytes.
  */
 export const BURST_LENGTH = 64 * 1024;
 
-/**
- * The error codes that a send returns if the kernel, the network path or the device can't split a message into
- * datagrams.
- */
+/** The error codes of a send if the kernel, the network path or the device does not support segmentation offload. */
 const { EINVAL, EIO, EMSGSIZE, EOPNOTSUPP, ENOPROTOOPT } = os.constants.errno;
 const SEGMENTATION_ERRORS: ReadonlySet<number> = new Set([EINVAL, EIO, EMSGSIZE, EOPNOTSUPP, ENOPROTOOPT]);
 
@@ -185,7 +182,7 @@ export class BatchSocket implements DatagramSocket {
     }
   }
 
-  /** Stores the memory addresses of the content and of the target in `sendBatch.registers`, ready for a send. */
+  /** Prepares a send: stores pointers to the payload and to the target address in `sendBatch.registers`. */
   #prepare(source: Uint8Array, offset: number, length: number, target: SocketAddress | undefined): void {
     const { addresses, targets, sendBatch } = this.#dependencies;
     addresses.locate(source, offset, length, sendBatch.registers, CONTENT_REGISTER);

@@ -27,7 +27,7 @@ import { SocketSelector } from './socket-selector.ts';
 /** `batch` uses plain system calls. With `offload`, the kernel also segments and coalesces datagrams. */
 export type BatchTransportKind = 'batch' | 'offload';
 
-/** Tests replace some system calls, to simulate other kernels. */
+/** Options with which tests replace system calls, to simulate other kernels. */
 export interface BatchTransportOptions {
   readonly native?: NativeSockets | Error;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Bounded memory for received datagrams buffered until the next poll: a ring of bytes, and a descriptor per datagram.
+ * Buffers received datagrams until the next poll, in a fixed-size ring of bytes with one descriptor per datagram.
  * Datagrams are rejected if the ring is full. A datagram is never split: a datagram that does not fit at the end of the
  * ring is stored at the start.
  *
@@ -8,10 +8,7 @@
  */
 import type { DatagramHandler } from '../../platform.ts';
 
-/**
- * The minimum length of a ring. An empty ring of this length fits a datagram of the maximum length, wherever its head
- * is.
- */
+/** The minimum ring length. With it, an empty ring fits a datagram of the maximum length at any write position. */
 export const RING_LENGTH_MIN = 2 * 65536;
 
 /** A ring buffer of received datagrams. One thread both fills and drains it. */

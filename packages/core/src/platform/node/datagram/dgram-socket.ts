@@ -21,7 +21,7 @@ import { TRANSIENT_CODES } from './transient-errors.ts';
 
 /** Limits for the memory of one socket. */
 export interface DgramLimits {
-  /** Maximum number of bytes buffered for `poll`. */
+  /** The maximum number of received bytes that wait for `poll`. */
   readonly receiveRingLength: number;
   /** Maximum number of datagrams buffered for `poll`, a power of two. */
   readonly receiveCountMax: number;
@@ -57,7 +57,8 @@ export class DgramSocket implements DatagramSocket {
   sendBufferLength = 0;
   droppedCount = 0;
   readonly maxBatchSize = 1;
-  readonly burstLength = UNBOUNDED_BURST; // unbounded, because dgram sends only after the duty cycle
+  // no limit, because dgram queues the datagrams and sends them after the duty cycle
+  readonly burstLength = UNBOUNDED_BURST;
   readonly #socket: Socket;
   readonly #options: DatagramOptions;
   readonly #ring: DatagramRing;
@@ -66,8 +67,8 @@ export class DgramSocket implements DatagramSocket {
   #target: SocketAddress | undefined;
   #isConnected = false;
   /**
-   * The only sender whose datagrams are accepted, on platforms where the socket can't really connect. The address is in
-   * the form in which dgram reports sources.
+   * On platforms that don't call `connect`, the only sender whose datagrams are accepted. The address is normalised to
+   * the form in which dgram reports senders.
    */
   #peer: SocketAddress | undefined = undefined;
   #asyncError: Error | undefined = undefined;
@@ -352,7 +353,7 @@ function bindAddress({ bind, multicast }: DatagramOptions): string {
   return scope === undefined ? bind.address : `${multicast.group.address.split('%')[0]}%${scope}`;
 }
 
-/** Normalises an address to the form in which dgram reports sources. An IPv6 address can be written in several ways. */
+/** Normalises an address to the form in which dgram reports senders. An IPv6 address can be written in several ways. */
 function normalizeAddress(target: SocketAddress): SocketAddress {
   if (target.family === 'IPv4') {
     return target;
@@ -374,7 +375,7 @@ function tooLongError(length: number, lengthMax: number): Error {
   return Object.assign(error, { code: 'EMSGSIZE' });
 }
 
-/** Finds a free port. Calls `callback` once, with the port or with the bind error. */
+/** Finds a free port. Calls `callback` once, with either the port or the bind error. */
 function findFreePort(bind: SocketAddress, callback: (error: Error | undefined, port: number) => void): void {
   const socket = createSocket(bind.family === 'IPv6' ? 'udp6' : 'udp4');
   socket.once('error', (error) => {
@@ -393,7 +394,7 @@ function findFreePort(bind: SocketAddress, callback: (error: Error | undefined, 
 
 const SLOT_LENGTH_MIN = 2048;
 
-/** Callback of dgram, with an error or null. */
+/** The callback that dgram calls when a send completes, with an error or null. */
 export type Completion = (error: Error | null) => void;
 
 /**

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The active network interfaces. On Linux, sysfs has properties that Node does not report. */
+/** Lists the active network interfaces. On Linux, it reads from sysfs the properties that Node does not report. */
 import * as fs from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import type { NetworkInterface } from '../../platform.ts';
@@ -47,6 +47,6 @@ function readSysfs(name: string, attribute: string): number | undefined {
     const value = Number(fs.readFileSync(`${SYSFS}/${name}/${attribute}`, 'latin1').trim());
     return Number.isInteger(value) ? value : undefined;
   } catch {
-    return undefined; // not Linux, or an alias that sysfs does not have
+    return undefined; // this is not Linux, or the interface is an alias that sysfs does not list
   }
 }

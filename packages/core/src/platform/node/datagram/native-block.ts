@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Memory with a fixed address, for the C structs that system calls take. It is freed with the object. */
+/**
+ * Memory with a fixed address, for the C structs that system calls take. It is freed when the object is garbage
+ * collected.
+ */
 import type { NativeSockets } from '../native/native-sockets.ts';
 
 const TWO_POW_32 = 4294967296;
-/** Alignment of a block: a cache line. */
+/** Each block is aligned to a cache line. */
 const ALIGNMENT = 64;
 
 /** @hot */

@@ -22,7 +22,7 @@ import {
 import type { SourceAddressCache } from './address-caches.ts';
 import { NativeBlock } from './native-block.ts';
 
-/** Maximum number of messages per call. */
+/** The maximum number of messages per `recvmmsg` call. */
 const RECEIVE_BATCH_MAX = 16;
 /** Maximum length of a message: one datagram, or several that the kernel coalesced. */
 const CONTENT_LENGTH = 65536;
@@ -79,7 +79,7 @@ export class ReceiveBatch {
     return count;
   }
 
-  /** Delivers the messages of the last `receive`. @returns number of bytes. */
+  /** Passes the datagrams from the last `receive` to the handler. @returns the number of bytes received. */
   deliver(count: number, handler: DatagramHandler, context: number, onBatch: DatagramBatchHandler | undefined): number {
     let bytesReceived = 0;
     for (let i = 0; i < count; i++) {
@@ -114,8 +114,8 @@ export class ReceiveBatch {
   }
 
   /**
-   * Resets the length fields of a header for the next call. The kernel reads the available lengths from these fields,
-   * and overwrites them with the used lengths.
+   * Resets the length fields of a header for the next call. The kernel reads the buffer capacities from these fields,
+   * and overwrites them with the lengths that it used.
    */
   #resetHeader(header: number): void {
     this.#headers.view.setInt32(header + MessageHeader.NAME_LENGTH, Sockaddr.LENGTH, true);

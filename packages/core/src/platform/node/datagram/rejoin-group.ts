@@ -10,8 +10,8 @@ export interface MulticastCalls {
 }
 
 /**
- * Selects the interface again, and tries to join the group. If the socket is still a member, the system rejects the
- * join with EADDRINUSE, or with EADDRNOTAVAIL on Windows.
+ * Selects the multicast interface again, and tries to join the group. If the socket is still in the group, the OS
+ * rejects the join with EADDRINUSE, or with EADDRNOTAVAIL on Windows.
  *
  * @returns whether the socket had to join again.
  */

@@ -24,24 +24,24 @@ import {
 } from '../native/native-sockets.ts';
 import { NativeBlock } from './native-block.ts';
 
-/** Maximum number of messages per call. */
+/** The maximum number of messages per `sendmmsg` call. */
 const SEND_BATCH_MAX = 64;
 /** Maximum length of a message, for IPv4 and IPv6. */
 const MESSAGE_LENGTH_MAX = 65507;
-/** CMSG_LEN of a 16-bit value. */
+/** The length (CMSG_LEN) of the control message that holds the 16-bit UDP_SEGMENT value. */
 const SEGMENT_CONTROL_LENGTH = ControlMessage.VALUE + 2;
 
 /**
- * Indexes in `SendBatch.registers`. CONTENT holds the memory address of the next datagram, and TARGET holds the memory
- * address of the target's `sockaddr` record.
+ * Indexes into `SendBatch.registers`. The first entry holds the memory address of the next datagram. The second holds
+ * the memory address of the target's `sockaddr` record.
  */
 export const CONTENT_REGISTER = 0;
 export const TARGET_REGISTER = 1;
 
 export class SendBatch {
   /**
-   * Memory addresses for the next send. They are kept in a typed array, because V8 would allocate such large numbers as
-   * results or fields.
+   * Memory addresses for the next send. They are kept in a typed array, because V8 would allocate such large numbers on
+   * the heap if they were return values or fields.
    */
   readonly registers: Float64Array;
   /** The length of the target's `sockaddr` record; 0 for a connected socket. */
@@ -82,11 +82,11 @@ export class SendBatch {
   }
 
   /**
-   * Sends the datagrams that start at the address in `registers[CONTENT]`, and advances that address.
+   * Sends the datagrams that start at the address in `registers[CONTENT_REGISTER]`, and advances that address.
    *
    * @param lengths the lengths of the datagrams. The datagrams from index `from` to before index `to` are sent.
    * @param segmentLengthMax the maximum length of each datagram when the kernel splits a message into datagrams; 0 if
-   * the kernel can't split messages.
+   *   the kernel can't split messages.
    * @returns the number of datagrams sent; 0 if the call failed, see `errno`.
    */
   send(descriptor: number, lengths: Int32Array, from: number, to: number, segmentLengthMax: number): number {
@@ -102,7 +102,7 @@ export class SendBatch {
     return this.#countSent(sentCount, messageCount);
   }
 
-  /** Adds one message to the batch, and advances `registers[CONTENT]` past its bytes. */
+  /** Adds one message to the batch, and advances `registers[CONTENT_REGISTER]` past its bytes. */
   #put(index: number, lengths: Int32Array, from: number, count: number): void {
     let bytes = 0;
     for (let i = from; i < from + count; i++) {

@@ -5,7 +5,7 @@ import type { NativeSockets } from '../native/native-sockets.ts';
 import { AF_INET, AF_INET6, Sockaddr } from '../native/native-sockets.ts';
 import type { NativeBlock } from './native-block.ts';
 
-/** At least INET6_ADDRSTRLEN. */
+/** The buffer length for an address as text. It must be at least INET6_ADDRSTRLEN. */
 export const ADDRESS_TEXT_LENGTH = 64;
 
 /** Lists the network interfaces. They are needed to convert the scope of an IPv6 address between name and index. */
@@ -40,14 +40,14 @@ export class SockaddrCodec {
     return isIPv6 ? Sockaddr.IPV6_LENGTH : Sockaddr.IPV4_LENGTH;
   }
 
-  /** Writes only the 4 or 16 bytes of the address. */
+  /** Writes only the IP address (4 or 16 bytes), without the rest of the `sockaddr` record. */
   encodeAddress(block: NativeBlock, offset: number, family: SocketAddress['family'], text: string): void {
     if (this.#native.inetPton(family === 'IPv6' ? AF_INET6 : AF_INET, text, block.address + offset) !== 1) {
       throw Object.assign(new Error(`EINVAL: not a numeric ${family} address: ${text}`), { code: 'EINVAL' });
     }
   }
 
-  /** Reads the address from a record. @param scratch space for ADDRESS_TEXT_LENGTH bytes. */
+  /** Reads the IP address from a `sockaddr` record. @param scratch a buffer of `ADDRESS_TEXT_LENGTH` bytes. */
   decodeAddress(block: NativeBlock, offset: number, scratch: NativeBlock): string {
     const family = block.getUint16(offset + Sockaddr.FAMILY);
     const at = offset + (family === AF_INET6 ? Sockaddr.IPV6_ADDRESS : Sockaddr.IPV4_ADDRESS);
@@ -64,7 +64,7 @@ export class SockaddrCodec {
     };
   }
 
-  /** Returns the index of an interface by its name, or by its index as a string. @throws Error ENODEV. */
+  /** Returns an interface's index. `scope` is its name, or its index as a string. @throws Error ENODEV. */
   interfaceIndex(scope: string): number {
     const index = this.#listInterfaces().find(({ name }) => name === scope)?.index ?? Number(scope);
     if (!Number.isInteger(index)) {

@@ -55,7 +55,7 @@ export class SocketOpener {
     }
   }
 
-  /** Connects or reconnects the socket. Its own address and port stay the same. */
+  /** Connects or reconnects the socket. Its local address and port stay the same. */
   connect(descriptor: number, target: SocketAddress): void {
     this.#callWithSockaddr(descriptor, 'connect', target);
   }
@@ -143,7 +143,7 @@ export class SocketOpener {
   }
 
   #callsForIPv4(descriptor: number, { group, interfaceAddress }: Multicast): MulticastCalls {
-    // struct ip_mreqn: group, address of the interface, index of the interface
+    // Builds a `struct ip_mreqn`: the group address, the interface address and the interface index.
     const call = (option: number, groupAddress: string) => (): void => {
       this.#scratch.bytes.fill(0, 0, 3 * IPV4_LENGTH);
       this.#codec.encodeAddress(this.#scratch, 0, 'IPv4', groupAddress);
@@ -161,7 +161,7 @@ export class SocketOpener {
   #callsForIPv6(descriptor: number, { group, interfaceAddress, interfaceName }: Multicast): MulticastCalls {
     const [address, scope] = interfaceAddress.split('%') as [string, string?];
     let index = 0;
-    // struct ipv6_mreq: group, index of the interface
+    // Builds a `struct ipv6_mreq`: the group address and the interface index.
     const call = (option: number) => (): void => {
       this.#codec.encodeAddress(this.#scratch, 0, 'IPv6', group?.address.split('%', 1)[0] ?? '');
       this.#scratch.putInt32(IPV6_LENGTH, index);

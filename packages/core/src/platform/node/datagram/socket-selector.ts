@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Waits until a datagram arrives at a socket of this thread, and reports which sockets have one. Only polled sockets
- * are watched, because an unread socket would end every wait immediately.
+ * Waits until a datagram arrives at a socket of this thread, and reports which sockets have one. Only sockets that the
+ * thread reads from are watched, because an unread datagram would end every wait immediately.
  *
  * @hot
  */
@@ -61,7 +61,7 @@ export class SocketSelector {
   #scan = 0;
   #isScanStale = true;
   #hasWaited = false;
-  /** Whether the thread calls `scan`, and so polls only the sockets that are readable. */
+  /** Whether the thread calls `scan`. If so, it already polls only the sockets that are readable. */
   #isScanned = false;
   #nextYieldMs = 0;
 
@@ -120,7 +120,7 @@ export class SocketSelector {
   };
 
   /**
-   * Invalidates the last scan. Call this method before each sleep.
+   * Invalidates the result of the last `epoll_wait` call. Call this method before each sleep.
    *
    * @returns a descriptor that is readable while any socket is readable; -1 if there are no sockets.
    */
@@ -130,7 +130,7 @@ export class SocketSelector {
     return this.#epoll;
   }
 
-  /** Blocks until a datagram, a signal or the timeout. A timeout of 0 only yields the CPU. */
+  /** Blocks until a datagram or a signal arrives, or the timeout expires. A timeout of 0 only yields the CPU. */
   wait(timeoutNs: number): void {
     this.prepareWait();
     if (timeoutNs === 0) {

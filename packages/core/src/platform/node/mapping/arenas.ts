@@ -11,20 +11,22 @@ import type { NativeMemory } from '../native/memory-calls.ts';
 import { nativeMemory } from '../native/native-memory.ts';
 import { unmapAtThreadExit } from '../native/thread-exit.ts';
 
-/** The length of an ordinary arena. It is below 2 GiB, so that offsets in an arena stay 32-bit integers. */
+/** The length of a narrow (ordinary) arena. It is below 2 GiB, so that offsets in it stay 32-bit integers. */
 const ARENA_LENGTH = 2 ** 31 - 2 ** 21;
 /**
- * The number of ordinary (2 GiB) arenas after which a thread uses wide (64 GiB) arenas. A mapping that is too large for
- * an ordinary arena also uses a wide one. This keeps a peer that opens many streams, or uses large terms, from causing
- * a burst of garbage collections. Node 20 can't create wide arenas.
+ * The number of narrow (2 GiB) arenas after which a thread uses wide (64 GiB) arenas. A mapping that is too large for a
+ * narrow arena also uses a wide one. This keeps a peer that opens many streams, or uses large terms, from causing a
+ * burst of garbage collections. Node 20 can't create wide arenas.
  */
 const MAX_NARROW_ARENA_COUNT = 4;
 const WIDE_ARENA_LENGTH = 2 ** 36;
-/** Maximum number of wide arenas per thread. A single open log keeps its whole arena's address range reserved. */
+/**
+ * Maximum number of wide arenas per thread. A single open log buffer keeps its whole arena's address range reserved.
+ */
 const MAX_WIDE_ARENA_COUNT = 64;
 /**
- * If a wide arena gets an address below this value, the arena is released again, because the address space is too small
- * (2^39 on some Arm kernels).
+ * A wide arena below this address is released again. Such a low address shows that the address space is too small (2^39
+ * on some Arm kernels).
  */
 const MIN_WIDE_ADDRESS = 2n ** 46n;
 const MIN_LENGTH = 8 * 1024 * 1024;
@@ -34,14 +36,14 @@ const MIN_LENGTH = 8 * 1024 * 1024;
  */
 const MAX_STANDALONE_MAPPINGS = 16;
 /**
- * A standalone mapping counts towards `MAX_STANDALONE_MAPPINGS` once per this many bytes. The value is V8's threshold
- * for a full collection.
+ * A standalone mapping counts as one towards `MAX_STANDALONE_MAPPINGS` for every this many bytes of its length. The
+ * value is V8's threshold for a full garbage collection.
  */
 const COUNTED_LENGTH = 64 * 1024 * 1024;
 /** The alignment of slots. It is a multiple of all page sizes, including those of hugetlbfs. */
 const SLOT_ALIGNMENT = 2 * 1024 * 1024;
 
-/** Reserved addresses, and the ArrayBuffer that covers them. */
+/** A reserved address range in an arena, and the arena's ArrayBuffer. */
 export interface Slot {
   readonly address: bigint;
   readonly memory: ArrayBuffer;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Selects the provider of mapped files: mmap-io if it is installed and can map the range, otherwise koffi. A setting
- * can select one of them.
+ * Selects the library that memory-maps files: mmap-io if it is installed and can map the range, otherwise koffi. A
+ * setting can force either one.
  */
 
 import { AeronError, withFields } from '@aeron/base/internal';

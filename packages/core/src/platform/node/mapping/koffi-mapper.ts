@@ -3,8 +3,9 @@
  * Maps files with mmap(2), or its counterpart on Windows, called through koffi. Works for all lengths and in all
  * threads, and needs no compiler. Each thread maps files itself.
  *
- * `unmap` releases the file immediately: empty pages replace the file's pages until the garbage collector finds that no
- * view is left. Where pages can't be replaced, as on Windows, the views are detached if the runtime can do that.
+ * `unmap` releases the file immediately: it replaces the file's pages with empty pages, which stay mapped until all
+ * views have been garbage collected. Where pages can't be replaced, as on Windows, the views are detached if the
+ * runtime can do that.
  */
 
 import { AeronError, withFields } from '@aeron/base/internal';
@@ -23,7 +24,7 @@ interface Region {
 }
 
 /**
- * Can be created in any thread. Its mappings can be used in that thread only.
+ * Maps files through koffi. A mapper can be created in any thread, but only that thread can use its mappings.
  *
  * @source agrona/IoUtil
  */
@@ -77,7 +78,7 @@ class KoffiMappedFile implements MappedFile {
   readonly path: string;
   readonly length: number;
   /**
-   * Unmaps the memory. This function is undefined for a mapping in an arena, because an arena is unmapped as a whole.
+   * Unmaps the memory. Undefined if the mapping is in an arena (a shared address range), which is unmapped all at once.
    */
   readonly #unmapMemory: (() => void) | undefined;
   #memoryOffset: number;

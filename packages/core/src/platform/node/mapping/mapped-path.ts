@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Opens, checks, creates and reserves files for both mapping providers, and adds the path to their errors.
- */
+/** Opens, validates and creates the files for both mapping providers (koffi and mmap-io). Errors include the path. */
 import * as fs from 'node:fs';
 import { AeronError, withFields } from '@aeron/base/internal';
 import { asFileError, checkedMapRange, checkNewLength, type MapRange } from '../../map-range.ts';
@@ -12,7 +10,7 @@ import { reserveSpace } from './reserve-space.ts';
 
 const { O_CREAT, O_EXCL, O_RDWR } = fs.constants;
 
-/** A checked range of an open file. */
+/** A validated byte range of an open file. */
 export interface FileRange extends MapRange {
   readonly descriptor: number;
 }
@@ -62,8 +60,8 @@ export function withNewFile<T>(
 }
 
 /**
- * Flushes the drive's cache after a mapping was synced. On macOS and Windows, syncing a mapping leaves the pages in
- * that cache. Node's sync of the file flushes the cache, with F_FULLFSYNC or FlushFileBuffers.
+ * Flushes the drive's write cache after a mapping was synced. On macOS and Windows, syncing a mapping leaves the data
+ * in that cache. `fs.fsyncSync` flushes it, with F_FULLFSYNC or FlushFileBuffers.
  */
 export function flushDrive(path: string): void {
   if (process.platform === 'linux') {
@@ -104,10 +102,10 @@ interface Transferable {
 
 /**
  * Detaches all views of `memory`: they are empty afterwards. This is a last resort. At the first detach in a thread, V8
- * discards all optimised code that touches any typed array, and from then on checks each access.
+ * discards all optimised code that uses any typed array, and from then on checks for detachment on each access.
  *
  * @returns whether the views could be detached. Only then may the memory be unmapped, because an access to unmapped
- * memory would crash the process.
+ *   memory would crash the process.
  */
 export function detach(memory: ArrayBuffer): boolean {
   const { transfer } = memory as Transferable;

@@ -15,13 +15,13 @@ import { countStandalone } from './arenas.ts';
 import { detach, type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
 
 /**
- * The key under which the package's `sync` function is saved on its native add-on. Loading the package removes `sync`
- * from the add-on, and a process has only one add-on. Without the saved function, a second load in the same process, as
- * in test runners, would have no working `sync`.
+ * The key under which mmap-io's `sync` function is saved on its native add-on. Loading mmap-io removes `sync` from the
+ * add-on, which the whole process shares. Without the saved function, `sync` would be broken when the package is loaded
+ * a second time, as test runners do.
  */
 const ORIGINAL_SYNC = Symbol.for('aeron.mmap-io.sync');
 
-/** The parts of the package that are used here. */
+/** The parts of the mmap-io package that this file uses. */
 export interface MmapIo {
   readonly PROT_READ: number;
   readonly PROT_WRITE: number;
@@ -157,8 +157,8 @@ class MmapIoMappedFile implements MappedFile {
   }
 
   /**
-   * Releases the file immediately through koffi. mmap-io itself unmaps a Buffer only in an event loop iteration after
-   * the Buffer was detached or collected.
+   * Releases the file immediately through koffi. mmap-io would unmap a Buffer only in a later event loop iteration,
+   * after the Buffer was detached or garbage collected.
    */
   unmap(): void {
     const buffer = this.#buffer;

@@ -6,11 +6,11 @@ import { nativeMemory } from '../native/native-memory.ts';
 const ZEROS_LENGTH = 1024 * 1024;
 
 /**
- * Reserves the first `length` bytes of the open file and extends a shorter file. Uses posix_fallocate where the file
- * system supports it. Otherwise extends the file by writing zeros.
+ * Reserves disk space for the first `length` bytes of an open file, and extends the file if it is shorter. Uses
+ * posix_fallocate where the file system supports it, and otherwise writes zeros.
  *
  * @param start the bytes before this offset are reserved already.
- * @throws Error with the operating system's code; the length of the file is then as before.
+ * @throws Error with the operating system's code. The file then keeps its original length.
  */
 export function reserveSpace(path: string, descriptor: number, length: number, start = 0): void {
   const native = nativeMemory();

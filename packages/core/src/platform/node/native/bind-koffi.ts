@@ -6,8 +6,7 @@ import { installedUrl, unlinkedPackage } from './installed-file.ts';
  * Binds functions of the C library with koffi.
  *
  * @param bind creates the functions. The type of its parameter need only declare the parts of koffi that `bind` uses.
- * @returns what `bind` returned, or the reason for a failure: koffi does not support this machine, or the library has
- * no such function.
+ * @returns what `bind` returned, or an Error if koffi does not support this machine or the library lacks a function.
  */
 export function bindKoffi<Koffi, Bound>(bind: (koffi: Koffi) => Bound): Bound | Error {
   const { module, error } = loadKoffi();
@@ -22,10 +21,9 @@ export function bindKoffi<Koffi, Bound>(bind: (koffi: Koffi) => Bound): Bound | 
 }
 
 /**
- * Loads `koffi`. If that fails, loads the package with koffi's binary for this platform, which has the same functions.
- * The fallback serves deployments that a file tracer built. Such deployments leave out the package `koffi`, because
- * that package's code makes @vercel/nft fail in a pnpm project. The package `koffi` does nothing but choose the binary
- * (ADR 247).
+ * Loads `koffi`, or else the package with koffi's binary for this platform, which exports the same functions. The
+ * `koffi` package only selects that binary. The fallback is for deployments built by a file tracer such as @vercel/nft.
+ * They omit `koffi`, because its code makes @vercel/nft fail in a pnpm project (ADR 247).
  */
 function loadKoffi(): OptionalModule {
   const koffi = loadOptionalModule('koffi');
@@ -69,8 +67,8 @@ export type OptionalModule =
   | { readonly module?: undefined; readonly error: Error };
 
 /**
- * Loads a module, and returns the error instead of throwing it. File tracers can't follow this dynamic load, so
- * `tools/build/traced-files.ts` lists the native modules for them.
+ * Loads a module, and returns the error instead of throwing it. File tracers such as @vercel/nft can't follow this
+ * dynamic load, so `tools/build/traced-files.ts` lists the native modules for them.
  *
  * @param name package name or absolute path.
  * @param from `import.meta.url` of the module that depends on the package; default: this module.

@@ -32,8 +32,8 @@ const LINKS_MAX = 40;
 const { O_CREAT, O_EXCL, O_NOFOLLOW = 0 } = fs.constants;
 
 /**
- * Returns the modes for a new file or directory. `access` is undefined in tools, which have no such setting. The files
- * of tools are private, except in a directory that was created for a group.
+ * Returns the modes for a new file or directory. Command-line tools have no access setting, and pass undefined. Their
+ * files are private to the user, unless the parent directory was created with `group` access.
  */
 export function modesFor(name: string, access: FileAccess | undefined): Modes {
   if (access !== undefined) {
@@ -47,11 +47,11 @@ export function modesFor(name: string, access: FileAccess | undefined): Modes {
  * Opens a file for writing, and creates it if the flags require it. An existing file keeps its mode.
  *
  * @returns the descriptor.
- * @throws AeronError FILE_ACCESS for a link that is not trusted.
+ * @throws AeronError FILE_ACCESS if the path is an untrusted symbolic link.
  */
 export function openForWriting(name: string, flags: number, access?: FileAccess): number {
-  // Checks whether the file exists before trying to create it. Each commit of a cluster opens an existing file, and the
-  // error from a failed creation would cost more than the rest of this function.
+  // Check whether the file exists before trying to create it. Each cluster commit opens an existing file, and creating
+  // the EEXIST error would cost more than the rest of this function.
   if ((flags & O_CREAT) !== 0 && ((flags & O_EXCL) !== 0 || !fs.existsSync(name))) {
     try {
       return createFile(name, flags, modesFor(name, access));
@@ -97,8 +97,7 @@ function createFile(name: string, flags: number, { file, ignoresUmask }: Modes):
  * /dev/shm, any user can put a link at a path that this process will use. Linux rejects such links too, but only if
  * configured to do so, and not in `realpath`.
  *
- * @throws AeronError FILE_ACCESS if the path leads through a link of another user, below a directory in which all users
- * can write.
+ * @throws AeronError FILE_ACCESS if the path contains a link that another user owns, below a world-writable directory.
  */
 export function rejectForeignLinks(absolute: string, linkCount = 0): void {
   let current = path.parse(absolute).root;
@@ -132,7 +131,7 @@ export interface FoundFile {
  * Finds the nearest file of this name in the parent directories of a module, such as its tsconfig.
  *
  * @returns undefined if there is none.
- * @throws AeronError FILE_ACCESS if another user has put that file into a directory in which all users can write.
+ * @throws AeronError FILE_ACCESS if the file belongs to another user, and is in a world-writable directory.
  */
 export function findOwnedFileInParents(moduleUrl: string, name: string): FoundFile | undefined {
   const url = new URL(moduleUrl);
@@ -166,7 +165,7 @@ function tryLstat(name: string): fs.BigIntStats | undefined {
   try {
     return fs.lstatSync(name, { bigint: true, throwIfNoEntry: false });
   } catch {
-    return undefined; // The path can't be followed further. The later call that uses the path reports why.
+    return undefined; // Ignore the error here. The later call that uses the path reports it.
   }
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds the installed file of a module, even when a bundler has copied its code elsewhere. Native modules and the
- * scripts of threads are found relative to that file. See ADR 247.
+ * Finds a module's file in `node_modules`, even if a bundler has copied its code elsewhere. Native modules and worker
+ * thread scripts are located relative to that file. See ADR 247.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
@@ -51,7 +51,7 @@ export function movedUrl(builtUrl: string, bundleUrl: string, exists: (directory
 
 const PNPM_STORE = '/node_modules/.pnpm/';
 
-/** Whether this module's package can import the other Aeron packages: false if its pnpm symlinks are missing. */
+/** Whether this module's package can import the other Aeron packages. False if pnpm's symlinks to them are missing. */
 export function hasLinks(moduleUrl: string): boolean {
   return !moduleUrl.includes(PNPM_STORE) || existsSync(new URL('../../core', moduleUrl));
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Caches the native addresses of the views that callers send from, so that each view is looked up once. An address is
- * used only during the call that passed the view, and only within the view's current length. Unmapped memory is
- * therefore never read, because its views are empty.
+ * Caches the native memory address of each typed array (view) that is passed to native code, to look it up only once.
+ * An address is used only during the call that passed the view, and only within the view's current length. Unmapped
+ * memory is therefore never read, because its views are empty.
  *
  * @hot
  */

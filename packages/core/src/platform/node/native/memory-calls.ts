@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The calls that map memory, which POSIX and Windows implement differently. */
+/** The system calls for memory mapping, which POSIX and Windows implement differently. */
 
 /** Functions of the C library. Addresses are bigints. Failures are returned, not thrown. */
 export interface NativeMemory {
@@ -17,8 +17,8 @@ export interface NativeMemory {
     at?: bigint,
   ): bigint | undefined;
   /**
-   * Reserves a range of addresses that can't be accessed and that uses no memory. Where that is not possible, the
-   * method is absent or returns undefined.
+   * Reserves an inaccessible address range that uses no memory. On platforms that can't do this, the method is absent
+   * or returns undefined.
    */
   reserveAddresses?(length: number): bigint | undefined;
   unmap(address: bigint, length: number): boolean;
@@ -34,9 +34,9 @@ export interface NativeMemory {
   discard?(memory: bigint | Uint8Array, length: number): boolean;
   sync(address: bigint, length: number): boolean;
   /**
-   * Reserves disk space for a range of the file, and extends a shorter file.
+   * Reserves disk space for a range of the file, and extends the file if it is too short.
    *
-   * @returns undefined on success, else the code of the failure (`ENOSPC`) or `unsupported`.
+   * @returns undefined on success, else an error code such as `ENOSPC`, or `unsupported`.
    */
   reserve(descriptor: number, offset: number, length: number): string | undefined;
   view(address: bigint, length: number): ArrayBuffer;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The functions of the C library for mapping files, called through koffi. They are loaded on first use, in each thread,
- * so that other providers work without koffi.
+ * so that the mmap-io provider works without koffi.
  */
 import { bindKoffi, boundOnce } from './bind-koffi.ts';
 import type { NativeMemory } from './memory-calls.ts';
@@ -16,10 +16,10 @@ const MAP_FIXED = 0x10;
 /** The `madvise` advice that punches a hole in a file. Linux only. */
 const MADV_REMOVE = 9;
 const INVALID_ADVICE = -1;
-/** Linux only: reserves no swap space. Omitted on architectures where it has another value. */
+/** Linux's MAP_NORESERVE, which reserves no swap space. It is 0 (not used) on architectures with a different value. */
 const MAP_NO_RESERVE_LINUX = ['mips', 'mipsel', 'ppc', 'ppc64'].includes(process.arch) ? 0 : 0x4000;
 
-/** MAP_FIXED | MAP_ANONYMOUS by platform. Omitted on the few architectures where Linux uses other values. */
+/** MAP_FIXED | MAP_ANONYMOUS by platform. It is 0 (not used) on the few architectures where Linux has other values. */
 const REPLACE_FLAGS_BY_PLATFORM: Readonly<Record<string, number>> = {
   linux: ['mips', 'mipsel'].includes(process.arch) ? 0 : 0x30,
   darwin: 0x1010,
@@ -27,7 +27,8 @@ const REPLACE_FLAGS_BY_PLATFORM: Readonly<Record<string, number>> = {
 };
 
 const MS_SYNC_BY_PLATFORM: Readonly<Record<string, number>> = { linux: 4, android: 4, darwin: 0x10, openbsd: 2 };
-const UNSUPPORTED_CODES = new Set(['EOPNOTSUPP', 'ENOTSUP', 'ENOSYS', 'EINVAL']); // depends on the file system
+// some file systems do not support posix_fallocate
+const UNSUPPORTED_CODES = new Set(['EOPNOTSUPP', 'ENOTSUP', 'ENOSYS', 'EINVAL']);
 const FALLBACK_PAGE_SIZE = process.platform === 'darwin' && process.arch === 'arm64' ? 16384 : 4096;
 
 type Call = (...values: unknown[]) => unknown;
@@ -91,8 +92,8 @@ function bind(koffi: Koffi): NativeMemory {
   const syncFlag = MS_SYNC_BY_PLATFORM[process.platform] ?? 0;
   const replaceFlags = REPLACE_FLAGS_BY_PLATFORM[process.platform] ?? 0;
   const noReserve = process.platform === 'linux' ? MAP_NO_RESERVE_LINUX : 0;
-  // Test `madvise` with invalid advice, which real Linux rejects. QEMU's user mode ignores all `madvise` calls and
-  // reports success, so discarding pages there would leave old frames in a log.
+  // Test `madvise` with invalid advice, which real Linux rejects. QEMU's user-mode emulation ignores all `madvise`
+  // calls and reports success, so discarding pages there would leave old frames in a log buffer.
   const canDiscard = process.platform === 'linux' && madvise(null, 0, INVALID_ADVICE) !== 0;
   const isFailed = (address: unknown): boolean =>
     address === null || BigInt.asIntN(addressBits, address as bigint) === -1n;
@@ -142,9 +143,9 @@ function bind(koffi: Koffi): NativeMemory {
 }
 
 /**
- * On Linux, a read-only mapping is private and writable. Such a mapping shows the writes of other processes as a shared
- * mapping does, but an accidental write changes a private copy instead of crashing the process. On other platforms,
- * private mappings may not show those writes.
+ * On Linux, read-only access is implemented as a private, writable mapping. Such a mapping shows the writes of other
+ * processes as a shared mapping does, but an accidental write changes a private copy instead of crashing the process.
+ * On other platforms, private mappings may not show those writes.
  */
 function protectionAndFlags(isWritable: boolean): { protection: number; flags: number } {
   if (isWritable) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The functions of the C library for sockets, called through koffi. They are loaded on first use, in each thread.
- * Memory addresses are passed as numbers, which are exact because user space ends below 2^53. The frequently called
- * functions take views instead, because V8 would have to allocate such large numbers.
+ * Memory addresses are passed as numbers, which are exact because user space ends below 2^53. Frequently called
+ * functions take typed arrays instead, because V8 would allocate a heap number for each address.
  */
 import { getSystemErrorName } from 'node:util';
 import { bindKoffi, boundOnce } from './bind-koffi.ts';
@@ -134,11 +134,11 @@ export const IPV6_LEAVE_GROUP = 21;
 export const IPV6_MULTICAST_ALL = 29;
 
 export const SOL_UDP = 17;
-/** UDP_SEGMENT: length of the datagrams to split a message into. */
+/** The socket option that makes the kernel split one sent message into datagrams of the given length. */
 export const UDP_SEGMENT = 103;
 /** UDP_GRO: makes the kernel coalesce received datagrams into one message, and report the length of each datagram. */
 export const UDP_GRO = 104;
-/** Maximum number of datagrams per message on all kernels with UDP_SEGMENT. */
+/** The maximum number of datagrams per message that every kernel with UDP_SEGMENT supports. */
 export const UDP_SEGMENTS_MAX = 64;
 
 /** MSG_DONTWAIT | MSG_NOSIGNAL */

@@ -25,8 +25,8 @@ interface Hooks {
 }
 
 /**
- * `v8::ArrayBuffer::NewBackingStore(data, length, deleter, deleterData)` and `v8::BackingStore::~BackingStore()`, of
- * V8's API for add-ons.
+ * The mangled C++ names of two functions in V8's add-on API: `v8::ArrayBuffer::NewBackingStore(data, length, deleter,
+ * deleterData)` and `v8::BackingStore::~BackingStore()`.
  */
 const NEW_BACKING_STORE = '_ZN2v811ArrayBuffer15NewBackingStoreEPvmPFvS1_mS1_ES1_';
 const DESTROY_BACKING_STORE = '_ZN2v812BackingStoreD1Ev';
@@ -78,8 +78,8 @@ function bind(koffi: Koffi): Hooks {
   const add = library.func('int napi_add_env_cleanup_hook(void *, void *, uintptr_t)');
   const remove = library.func('int napi_remove_env_cleanup_hook(void *, void *, uintptr_t)');
   const [close, munmap, destructor] = ['close', 'munmap', DESTROY_BACKING_STORE].map((name) => library.symbol(name));
-  // C++ returns a unique_ptr through a hidden pointer. A struct that does not fit into two registers is returned in the
-  // same way, so the result is declared as such a struct.
+  // `NewBackingStore` returns a unique_ptr, which C++ does through a hidden pointer argument. A struct that does not
+  // fit into two registers is returned in the same way, so the result is declared as such a struct.
   const result = koffi.struct({ store: 'uintptr_t', unused1: 'uintptr_t', unused2: 'uintptr_t' });
   const newStore = library.func(NEW_BACKING_STORE, result, ['void *', 'size_t', 'void *', 'void *']);
   const destroy = library.func(DESTROY_BACKING_STORE, 'void', ['uintptr_t']);

@@ -25,8 +25,8 @@ const FILE_MAP_WRITE = 2;
 const FILE_MAP_READ = 4;
 const LOCK_EXCLUSIVE_NO_WAIT = 3;
 /**
- * The high word of the offset of the locked byte. A Windows lock keeps other processes from reading and writing the
- * locked range, so the byte lies far beyond the end of any file.
+ * The high 32 bits of the offset of the byte that `tryLock` locks. A Windows lock keeps other processes from reading
+ * and writing the locked range, so this byte is far beyond the end of any file.
  */
 const LOCKED_OFFSET_HIGH = 2 ** 30;
 const ERROR_LOCK_VIOLATION = 33;
@@ -93,7 +93,7 @@ function bind(koffi: Koffi): Win32 {
   };
   const tryLock = (descriptor: number) => {
     const overlapped = new Uint32Array(8);
-    // Sets OffsetHigh, which follows two pointers and the low word of the offset.
+    // Set the OffsetHigh field of the OVERLAPPED struct. It follows two pointers and the low word of the offset.
     overlapped[process.arch === 'ia32' ? 3 : 5] = LOCKED_OFFSET_HIGH;
     if (succeeded(lockFile(handleOf(descriptor), LOCK_EXCLUSIVE_NO_WAIT, 0, 1, 0, overlapped))) {
       return 'locked';
