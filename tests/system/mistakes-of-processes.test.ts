@@ -96,9 +96,7 @@ await Aeron.connect({ aeronDirectoryName: '${directory}', driverTimeoutMs: ${SHO
         const tight = await fixture.launchDriver(join(disk, 'second'), { 'aeron.counters.buffer.length': '64m' }).ended;
         expect([tight.code, tight.stderr]).toEqual([
           1,
-          expect.stringMatching(
-            /STORAGE_SPACE: .*ENOSPC .*length=\d+: enlarge the file system, or use another one for aeron.dir/,
-          ),
+          expect.stringMatching(/STORAGE_SPACE: .*ENOSPC .*length=\d+: enlarge the file system, or set aeron.dir/),
         ]);
         await stopDriver(driver);
       } finally {

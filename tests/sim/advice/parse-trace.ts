@@ -10,7 +10,7 @@ const BEGINNINGS = {
   down: /^\w+ (is killed|is stopped|loses power|loses its disk|moves to|ends$|fails:)/,
   slow: /^\w+ (is paused|has a slow CPU|has high latency|has slow syncs)/,
   network:
-    /^(the network (link is down|is partitioned|is unreliable)|the log path is broken|large datagrams are dropped)/,
+    /^(the network (link is down|is partitioned|is unreliable)|log replication traffic is dropped|large datagrams are dropped)/,
   corruption: /^\w+ (loses its disk|has a flipped bit)/,
   clock: /^\w+ steps its clock/,
   space: /^\w+ has a full disk/,

@@ -164,7 +164,7 @@ const OTHER_FAILURES = {
     },
   },
   RESTORED_ALONE: {
-    says: 'too many voters are running without having been restored from the same backup',
+    says: 'too many of the running voters were not restored from the same backup',
     steps: ['RESTORE', 'LIST_MEMBERS'],
     sizes: [3],
     async provoke(site, machine) {

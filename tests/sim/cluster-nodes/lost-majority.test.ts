@@ -134,7 +134,7 @@ it('the dry run shows which survivor has an acknowledged call that neither knows
     flipBit();
     expect(await force(cluster, ahead, true)).toEqual([
       0,
-      expect.stringMatching(/may be acknowledged writes beyond.*salvage/),
+      expect.stringMatching(/may be acknowledged writes after.*salvage/),
     ]);
     expect(await run(cluster, ahead, 'salvage', { isDryRun: true })).toEqual([
       0,

@@ -44,7 +44,7 @@ describe('a slow name server', () => {
     const isAdded = (id: number) => (a.aeron.getPublication(id) ?? a.aeron.getSubscription(id)) !== null;
     world.until('the slow commands', () => slow.every(isAdded));
     expect(a.errors).toHaveLength(30);
-    expect(a.errors[0]).toMatch(/the name server is slow.*channel=aeron:udp\?endpoint=slow-0:41000/);
+    expect(a.errors[0]).toMatch(/slow DNS lookup.*channel=aeron:udp\?endpoint=slow-0:41000/);
   });
 
   it('does not keep the other destinations of a publication waiting, but keeps the order of those with one address @weekly', async () => {
@@ -57,7 +57,7 @@ describe('a slow name server', () => {
     expect(tookMs(() => world.until('the live destination', () => live?.isConnected === true))).toBeLessThan(500);
     world.until('the removal', () => !a.aeron.isCommandActive(id));
     world.until('the end of its image', () => removed?.imageCount === 0);
-    expect(a.errors.filter((text) => !text.includes('the name server is slow'))).toEqual([]);
+    expect(a.errors.filter((text) => !text.includes('slow DNS lookup'))).toEqual([]);
   });
 
   it('keeps a removal, and a channel with the same tag, behind the command that they refer to @weekly', async () => {
@@ -67,7 +67,7 @@ describe('a slow name server', () => {
     world.addPublication(a, 'aeron:udp?tags=7', 3);
     world.until('the removal', () => a.labelsOf(1).length === 2); // publisher limits
     expect(a.labelsOf(1).join()).not.toContain('slow-0');
-    expect(a.errors.filter((text) => !text.includes('the name server is slow'))).toEqual([]);
+    expect(a.errors.filter((text) => !text.includes('slow DNS lookup'))).toEqual([]);
   });
 
   it('gives nothing to a client that has closed meanwhile @weekly', async () => {

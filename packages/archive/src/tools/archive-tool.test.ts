@@ -151,7 +151,7 @@ describe('verify', () => {
     new Catalog(CONFIG, platform).update(0, { sessionId });
     await run(command);
     expect(await run('verify', { checksum: 'CRC-32C', isComplete: true })).toBe(false);
-    expect(output.at(-1)).toMatch(/NOT VERIFIED: .* has no checksums of this type/);
+    expect(output.at(-1)).toMatch(/NOT VERIFIED: .* has no checksums of the type given/);
     expect(stateOf(0)).toEqual({ state: RecordingState.VALID, stopPosition });
   });
 
@@ -181,7 +181,7 @@ describe('verify', () => {
     expect(output.at(-2)).toContain('(recordingId=0, file=/var/archive/0-65536.rec) ERR: termOffset=99');
     expect(stateOf(0)).toEqual({ state: RecordingState.INVALID, stopPosition: end });
     expect(await run('verify 0')).toBe(true);
-    expect(output.at(-2)).toContain('visible to clients again');
+    expect(output.at(-2)).toContain('marked valid again');
     expect(stateOf(0).state).toBe(RecordingState.VALID);
   });
 

@@ -51,7 +51,7 @@ const STEPS = {
 } satisfies Record<string, Case[1]>;
 
 it.each<[string, (keyof typeof STEPS)[]]>([
-  ['the next candidacy is after all terms of the log', ['storeTerm']],
+  ['the next candidate term is higher than all terms in the log', ['storeTerm']],
   ['a member takes no part in an election while its log closes', ['close']],
   ['a candidate has voted for itself', ['vote', 'ballot']],
   ['a candidate campaigns in a new term', ['campaign', 'storeTerm', 'ballot']],
@@ -59,7 +59,7 @@ it.each<[string, (keyof typeof STEPS)[]]>([
   ['a leader has not voted in a later term', ['vote', 'ballot', 'lead']],
   ['a leader has stored its term', ['campaign', 'ballot', 'lead', 'hearLaterTerm', 'storeTerm']],
   ['a leader serves only after it has applied all earlier terms', ['campaign', 'ballot', 'lead', 'serve']],
-  ['a follower honours its binding vote', ['vote', 'promise', 'storeTerm', 'follow']],
+  ['a follower never follows a leader that its vote has fenced', ['vote', 'promise', 'storeTerm', 'follow']],
   ['a follower stores the term of its leader', ['follow']],
   ['a follower stores the term of its leader', ['hearLaterTerm', 'storeTerm', 'copy']],
   ['a follower stores the term of its leader', ['hearLaterTerm', 'storeTerm', 'storeTerm', 'follow']],

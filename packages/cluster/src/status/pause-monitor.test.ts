@@ -18,7 +18,7 @@ it.each<[InfoInMs, string]>([
   [{ running: 10, runnable: 185, handler: 198 }, 'it waited for a CPU for 185 ms'],
   [{ running: 195, handler: 1 }, 'other code in its thread ran for 195 ms'],
   [{ running: 5, syncing: 190 }, 'disk syncs blocked it for 190 ms'],
-  [{ running: 5 }, 'it was stopped, or blocked in a system call, for 195 ms'],
+  [{ running: 5 }, 'it was suspended or blocked in a system call for 195 ms'],
   [{ running: 80, collecting: 70, runnable: 120 }, 'it waited for a CPU for 120 ms; garbage collection took 70 ms'],
   [{ collecting: 150 }, 'garbage collection took 150 ms'],
   [{ collecting: 5 }, 'the cause is unknown'],

@@ -68,8 +68,8 @@ describe('ChannelUri.parse', () => {
     ['aeron:udp?endpoint=x|', 'parameter without a value at index 21, key='],
     ['aeron:udp?=x', 'parameter without a key at index 10'],
     ['aeron:udp?a=b|=x', 'parameter without a key at index 14'],
-    ['aeron:udp?a|b=c', "'|' ends a parameter without a value at index 11, key=a"],
-    ['aeron:udp?a=b||c=d', "'|' ends a parameter without a value at index 14, key="],
+    ['aeron:udp?a|b=c', "parameter has no value before the '|' at index 11, key=a"],
+    ['aeron:udp?a=b||c=d', "parameter has no value before the '|' at index 14, key="],
   ])('rejects %p and reports why', (text, problem) => {
     const message = problemOf(() => ChannelUri.parse(text));
     expect(message).toContain(problem);

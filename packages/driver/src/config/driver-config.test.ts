@@ -214,7 +214,7 @@ describe('the settings of the driver', () => {
       '21 neighbors, must have at most 20',
     ],
     ['sharedIdleStrategy', 'lazy', 'expected one of'],
-    ['sharedIdleStrategyInitArgs', '1-2-3', 'malformed init arguments of backoff'],
+    ['sharedIdleStrategyInitArgs', '1-2-3', 'malformed init arguments for idle strategy backoff'],
   ])('check %s=%s', (key, value, problem) => {
     const work = () => resolve({ [key]: value } as DriverOptions);
     if (problem === undefined) {

@@ -18,7 +18,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
     /\[SECURITY\w*\]/,
     'Compare the keys and peers files of both drivers with `aeron-key list`. See the security guide.',
   ],
-  [/name server is slow/, 'Check the name servers in /etc/resolv.conf, or use an IP address in the channel.'],
+  [/slow DNS lookup/, 'Check the name servers in /etc/resolv.conf, or use an IP address in the channel.'],
   [/multicast interface is back/, 'No action is needed. Subscribers may have missed messages sent during the outage.'],
   [/multicast interface is unavailable/, 'Bring the interface up again, with the same address.'],
   [

@@ -73,9 +73,18 @@ describe('arguments', () => {
     ['colour=red', "Unrecognised argument: 'colour=red'"],
     ['type=(', 'invalid regular expression: type=('],
     ['watch=maybe', 'expected true or false: watch=maybe'],
-    ['delay=', 'expected seconds above 0, or a duration such as 500ms or 7d (ns, us, ms, s, m, h, d): delay='],
-    ['delay=0', 'expected seconds above 0, or a duration such as 500ms or 7d (ns, us, ms, s, m, h, d): delay=0'],
-    ['delay=0.25', 'expected seconds above 0, or a duration such as 500ms or 7d (ns, us, ms, s, m, h, d): delay=0.25'],
+    [
+      'delay=',
+      'expected a number of seconds above 0, or a duration such as 500ms or 7d (ns, us, ms, s, m, h, d): delay=',
+    ],
+    [
+      'delay=0',
+      'expected a number of seconds above 0, or a duration such as 500ms or 7d (ns, us, ms, s, m, h, d): delay=0',
+    ],
+    [
+      'delay=0.25',
+      'expected a number of seconds above 0, or a duration such as 500ms or 7d (ns, us, ms, s, m, h, d): delay=0.25',
+    ],
   ])('%s is rejected', (argument, message) => {
     expect(() => parseStatArguments([argument])).toThrow(
       expect.objectContaining({ code: 'INVALID_ARGUMENT', message }),

@@ -173,7 +173,7 @@ it.each([
   [
     '<type name="T" primitiveType="char" length="4" characterEncoding="KOI8"/>',
     '<field name="a" type="T"/>',
-    'so its fields are bytes',
+    'so its fields are returned as bytes',
   ],
   [
     '<type name="T" primitiveType="char" presence="optional" nullValue="0"/>',

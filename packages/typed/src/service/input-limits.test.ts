@@ -77,7 +77,7 @@ describe('a permission', () => {
   });
 
   it('is rejected if it is declared with the wrong method', () => {
-    expect(() => service.allow('put', (_, input) => input === undefined)).toThrow('Use allowInput');
+    expect(() => service.allow('put', (_, input) => input === undefined)).toThrow('use allowInput');
     expect(() => service.allowInput('done' as never, () => true)).toThrow('a command or a query: name=done');
   });
 

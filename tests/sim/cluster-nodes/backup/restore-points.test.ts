@@ -76,7 +76,7 @@ it('a directory takes points of a new incarnation, whose files have the same nam
     await vault.expectRestore({ pointId: 1 }, first.lengths);
     const restored = new FileFixture(site.cluster, await site.cluster.connect(), []);
     restored.lengths.set('a', 100);
-    await vault.accept('differs from the one in the previous backup');
+    await vault.accept('is a different incarnation than at the previous backup');
     await restored.append('a', 150);
     await restored.append('a', 150);
     await site.cluster.snapshot();

@@ -46,7 +46,10 @@ it('an emptied server is backed up only once it is accepted, and the old points 
     cluster.permitLoss();
     leader.wipeDisk();
     await cluster.recover();
-    await vault.accept('differs from the one in the previous backup', { keepLast: 1, acceptedIncarnation: 'another' });
+    await vault.accept('is a different incarnation than at the previous backup', {
+      keepLast: 1,
+      acceptedIncarnation: 'another',
+    });
     expect((await vault.backUp({ keepLast: 1 })).text).toMatch(/ids=\[2\].*earlier incarnations are retained/s);
     const [old, young] = vault.points.map(({ incarnation }) => ({ droppedIncarnation: incarnation }));
     expect(await vault.run('prune-points', young)).toContain('only the restore points of an earlier incarnation');
@@ -119,7 +122,7 @@ it('pruning keeps a point with a corrupt manifest, if it may be the last one of 
     site.cluster.permitLoss();
     site.leader.wipeDisk();
     await site.cluster.recover();
-    await vault.accept('differs from the one in the previous backup');
+    await vault.accept('is a different incarnation than at the previous backup');
     vault.flip('points/00000001.point');
     expect((await vault.backUp({ keepLast: 1 })).text).toMatch(/ids=\[2\].*Replace that file/s);
     vault.flip('points/00000001.point');
@@ -136,7 +139,7 @@ it('a restored cluster offers no restore for a time in a gap between the points 
     await vault.backUp();
     expect(await vault.run(RESTORE, { to })).toContain('does not cover');
     await vault.expectRestore({ pointId }, lengths);
-    await vault.accept('differs from the one in the previous backup');
+    await vault.accept('is a different incarnation than at the previous backup');
     expect(await vault.run(RESTORE, { to })).toMatch(
       /point 2 shows that an earlier cluster incarnation.*add --point 3/,
     );
@@ -151,7 +154,7 @@ it('a restored cluster offers no restore for a time at which its predecessor had
     await vault.backUp();
     const { to } = await momentOf(site);
     await vault.expectRestore({ pointId }, lengths);
-    await vault.accept('differs from the one in the previous backup');
+    await vault.accept('is a different incarnation than at the previous backup');
     expect(await vault.run(RESTORE, { to })).toContain('Use --point 2 instead of --to');
     await vault.expectRestore({ to, pointId: 3 }, lengths);
   }));

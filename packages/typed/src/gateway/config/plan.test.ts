@@ -29,7 +29,7 @@ it.each([
   [{ origins: ['localhost:3000'] }, 'origin=localhost:3000'],
   [{ provider: { ...provider, issuer: 'a\n' } }, 'never matches'],
   [{ provider: { ...provider, audience: '*' } }, 'never matches'],
-  [{ provider, address: 'a:80', proxies: ['0.0.0.0'] }, 'not a possible proxy address'],
+  [{ provider, address: 'a:80', proxies: ['0.0.0.0'] }, 'a proxy address cannot be a wildcard address'],
   [{ provider, proxies: ['10.0.0.0/8'] }, 'listens on loopback'],
   [{ origins: 'https://a' }, 'origins must be an array'],
   [{ provider: { ...provider, jwks: 'http://a/keys' } }, 'over https'],
