@@ -48,7 +48,7 @@ it('rises only when all voters can run it and no operator holds it, and then rej
 
     expect(await operate('hold-feature-level')).toContain('the feature level is 1');
     await deploy(a, NEW);
-    expect(await operate('members')).toContain('the cluster has feature level 1, which an operator has pinned');
+    expect(await operate('members')).toContain('the cluster has feature level 1, and an operator holds that level');
     expect(cluster.leader?.counter('OPEN_SESSIONS')?.get()).toBe(1);
 
     await operate('finalize-feature-level');

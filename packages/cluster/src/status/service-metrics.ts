@@ -58,5 +58,5 @@ export const SERVICE_METRICS = {
     'gauge',
     "The cluster's feature level: the version of the built-in behaviour of typed services and topics.",
   ],
-  feature_level_held: ['gauge', '1 while an operator has pinned the feature level at its current value.'],
+  feature_level_held: ['gauge', '1 while an operator holds the feature level, so that it cannot rise.'],
 } as const;

@@ -111,7 +111,7 @@ export async function showMembers(context: ClusterToolContext): Promise<number> 
   ];
   if (featureLevel !== undefined) {
     lines.push(
-      `the cluster has feature level ${featureLevel.level}${featureLevel.isHeld ? ', which an operator has pinned' : ''}`,
+      `the cluster has feature level ${featureLevel.level}${featureLevel.isHeld ? ', and an operator holds that level' : ''}`,
     );
   }
   context.print(lines.join('\n'), { queriedId, leaderId, members, ...(featureLevel && { featureLevel }) });
